@@ -78,6 +78,7 @@
         'Restart-PatroniMember'
         'Restore-DrCluster'
         'Restore-DrConfiguration'
+        'Restore-DrManagementHost'
         'Restore-DrSite'
         'Restore-EtcdSnapshot'
         'Restore-PgPointInTime'

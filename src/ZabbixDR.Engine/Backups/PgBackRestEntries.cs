@@ -104,7 +104,7 @@ internal static class PgBackRestEntries
         }
     }
 
-    /// <summary>A new server takes the first free number. pgBackRest needs a pg1: without one, all start anew.</summary>
+    /// <summary>A new server takes the first free number. There must be a pg1, and a local server is it.</summary>
     internal static List<ConfigurationPlace.Server> Numbered(
         IReadOnlyList<ConfigurationPlace.Server> servers, Func<ConfigurationPlace.Server, ServerEntry?> entryOf)
     {
@@ -114,7 +114,7 @@ internal static class PgBackRestEntries
         {
             KnownAs = entryOf(server)?.Host,
             Number = entryOf(server)?.Number ?? free.Dequeue(),
-        }).OrderBy(server => server.Number).ToList();
+        }).OrderBy(server => (server.Host is not null, server.Number)).ToList();
         return numbered is [{ Number: 1 }, ..] ? numbered : numbered.ConvertAll(one => one with { Number = null });
     }
 

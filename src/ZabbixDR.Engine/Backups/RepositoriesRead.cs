@@ -18,4 +18,22 @@ internal sealed record RepositoriesRead(
 {
     /// <summary>The timeline of the cluster.</summary>
     public ClusterTimeline Cluster { get; init; } = new();
+
+    /// <summary>The segments that count as missing, because they were found damaged.</summary>
+    public IReadOnlyList<UnreadableSegment> Unreadable { get; init; } = [];
+
+    /// <summary>This listing, with a gap in the place of a segment of one repository.</summary>
+    public RepositoriesRead Without(int repository, UnreadableSegment segment) => this with
+    {
+        Unreadable = [.. Unreadable, segment],
+        Repositories =
+        [
+            .. Repositories.Select(content => content.Repository == repository
+                ? content with { Archives = [.. content.Archives.Select(archive => archive.Without(segment.Name))] }
+                : content),
+        ],
+    };
+
+    public string DescribeGap(string segment) =>
+        Unreadable.LastOrDefault(one => one.Name == segment)?.ToString() ?? $"the WAL segment {segment} is missing";
 }

@@ -70,6 +70,7 @@ public static class ReadinessChecks
         new ConfigurationAge(),
         new ConfigurationCurrent(),
         new ConfigurationProtection(),
+        new RepositoryCopies(),
         new RunbookCurrent(),
         new ServiceCertificates(),
         new ServicePrograms(),

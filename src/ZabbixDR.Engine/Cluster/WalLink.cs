@@ -23,7 +23,7 @@ public static class WalLink
         return wal?.Kind == NodeFileKind.Link ? Warning(node.Name) : null;
     }
 
-    internal static string Warning(string node) =>
+    private static string Warning(string node) =>
         $"pg_wal of {node} is a link. It comes back as a folder on the disk of the data, unless pgBackRest has "
         + "link-all=y or Patroni's basebackup has waldir. To move it afterwards, stop Patroni on that host first.";
 }

@@ -47,7 +47,8 @@ public static class BackUpConfiguration
         try
         {
             var (spools, nodes, failures) = (new List<NodeSpool>(), new List<ManifestNode>(), new List<DrException>());
-            var sources = Sources(archives, includeHostKeys);
+            var sources = Sources(archives, includeHostKeys)
+                .Select(source => source with { FindLibraries = archives.FindLibraries }).ToList();
             var outcomes = ReadNodesAsync(
                 sources, archives.Topology, directory, made, throttleLimit, progress, cancellation);
             await foreach (var (source, outcome) in outcomes.ConfigureAwait(false))

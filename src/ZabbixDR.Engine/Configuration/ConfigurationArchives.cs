@@ -33,6 +33,17 @@ public sealed class ConfigurationArchives
     /// <summary>The names of this deployment's archives.</summary>
     internal ArchiveName Names { get; }
 
+    /// <summary>Makes the places in the repositories, for one command.</summary>
+    internal Func<IReadOnlyList<IRepositoryPlace>> Repositories { get; init; } = () => [];
+
+    /// <summary>Asks a server with TimescaleDB for the libraries that its data needs.</summary>
+    internal Func<INode, CancellationToken, Task<IReadOnlyList<string>>>? FindLibraries { get; init; }
+
+    /// <summary>Whether a name is that of a node or a repository that may have copies.</summary>
+    public bool IsPlace(string name) => Topology.Nodes.Any(node => node.Name == name) || Repository(name) is not null;
+
+    internal IRepositoryPlace? Repository(string? name) => Repositories().FirstOrDefault(place => place.Name == name);
+
     /// <summary>The directory of the archives.</summary>
     /// <param name="chosen">
     /// The directory that the caller chose; null for configuration.directory of the topology.
@@ -71,19 +82,27 @@ public sealed class ConfigurationArchives
     /// </summary>
     /// <param name="nodes">The nodes.</param>
     /// <param name="cancellation">Ends the search.</param>
+    /// <param name="before">The time after which archives are left out; null for none.</param>
     /// <returns>The archives, newest first. A node that no archive has is with the newest one.</returns>
     /// <exception cref="DrException">
     /// <c>ConfigurationArchiveMissing</c>, <c>ConfigurationDirectoryUnknown</c>, and those of
     /// <see cref="ArchiveReader"/> for the newest archive.
     /// </exception>
     public async Task<IReadOnlyList<ArchiveOfNodes>> FindNewestAsync(
-        IReadOnlyList<INode> nodes, CancellationToken cancellation)
+        IReadOnlyList<INode> nodes, CancellationToken cancellation, DateTimeOffset? before = null)
     {
         var directory = Directory();
         var choices = nodes.Select(node => new ArchiveChoice(node, Topology)).ToList();
         var paths = new List<string>();
+        string? later = null;
         await foreach (var (file, manifest, failure) in ReadAllAsync(directory, cancellation).ConfigureAwait(false))
         {
+            if (Names.TimeOf(file.Name) > before)
+            {
+                later = file.FullName;
+                continue;
+            }
+
             var path = file.FullName;
             if (failure is not null && paths.Count == 0)
             {
@@ -100,7 +119,9 @@ public sealed class ConfigurationArchives
 
         if (paths.Count == 0)
         {
-            return await FindScriptedAsync(nodes, directory, cancellation).ConfigureAwait(false);
+            return later is null
+                ? await FindScriptedAsync(nodes, directory, cancellation).ConfigureAwait(false)
+                : throw ConfigurationArchiveTooNew(directory, before!.Value, later);
         }
 
         return
@@ -226,9 +247,13 @@ public sealed class ConfigurationArchives
     /// <exception cref="DrException">
     /// <c>ConfigurationKeyWeak</c>, and those of <see cref="SecretReader"/>.
     /// </exception>
-    internal Secret? Key(CancellationToken cancellation) => Topology.Configuration?.Key is { } reference
+    internal Secret? Key(CancellationToken cancellation) =>
+        GivenKey is null && Topology.Configuration?.Key is { } reference
         ? ArchiveSeal.RequireStrong(_secrets.Read(reference, "the key of the configuration archives", cancellation))
-        : null;
+        : GivenKey;
+
+    /// <summary>The key, for a machine on which the topology's place of it is still empty.</summary>
+    internal Secret? GivenKey { get; init; }
 
     /// <summary>The files in a directory on this machine that may be archives of this deployment.</summary>
     /// <exception cref="DrException">Those of <see cref="FileErrors"/>.</exception>
@@ -293,4 +318,11 @@ public sealed class ConfigurationArchives
         "Finding the directory of configuration archives",
         "the topology has no configuration.directory",
         "Set it in the topology file, or use -Directory.");
+
+    /// <error>Each configuration archive was taken after the target time.</error>
+    private static DrException ConfigurationArchiveTooNew(string directory, DateTimeOffset time, string oldest) =>
+        DrException.Of(
+            DrErrorKind.NotFound, null, $"Finding a configuration archive from before {time:u}",
+            $"{directory} has only later ones",
+            $"If you trust the oldest one, add: -ArchivePath '{oldest}'");
 }

@@ -24,4 +24,7 @@ internal sealed record ConfigurationSource(
         node.Definition == ConfigurationPaths.ThisMachine ? null : "root",
         ConfigurationPaths.For(node.Definition, topology, includeHostKeys),
         ConfigurationPaths.Excluded(node.Definition, topology));
+
+    /// <summary>Asks a server with TimescaleDB for the libraries that its data needs.</summary>
+    public Func<INode, CancellationToken, Task<IReadOnlyList<string>>>? FindLibraries { get; init; }
 }

@@ -72,6 +72,11 @@ public static class TestConfigurationBackup
                 return new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read);
             }
 
+            if (archives.Repository(node) is { } place)
+            {
+                return await place.OpenAsync(path, cancellation).ConfigureAwait(false);
+            }
+
             var from = archives.Nodes.Get(node);
             var found = await NodeFiles.StatAsync(from, path, cancellation).ConfigureAwait(false)
                 ?? throw ArchiveStore.ConfigurationBackupMissing($"{node}:{path}");

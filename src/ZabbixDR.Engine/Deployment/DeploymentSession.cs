@@ -27,7 +27,7 @@ public sealed class DeploymentSession : IAsyncDisposable
         Topology = topology;
         Warnings = warnings;
         Nodes = new NodeSet(topology, access);
-        Configuration = new ConfigurationArchives(topology, Nodes, _access.Secrets);
+        Configuration = OpenArchives();
         _etcd = new(() => new EtcdCluster(topology, Require(topology.Etcd, "etcd"), Nodes, access.Secrets), Once);
         _patroni = new(
             () => new PatroniClient(
@@ -43,7 +43,7 @@ public sealed class DeploymentSession : IAsyncDisposable
         Topology = topology;
         Warnings = [];
         Nodes = new NodeSet(topology, reach.Node);
-        Configuration = new ConfigurationArchives(topology, Nodes, _access.Secrets);
+        Configuration = OpenArchives();
         Journals = reach.Journals;
         _etcd = new(() => new EtcdCluster(topology, topology.Etcd!, Nodes, _access.Secrets, reach.Etcd), Once);
         _patroni = new(
@@ -140,4 +140,10 @@ public sealed class DeploymentSession : IAsyncDisposable
         $"Reading section {section} of the topology",
         $"{Topology.Path} has no section {section}",
         "Add the section to the file and connect again.");
+
+    private ConfigurationArchives OpenArchives() => new(Topology, Nodes, _access.Secrets)
+    {
+        Repositories = () => CopiesInRepository.Of(this),
+        FindLibraries = (server, cancellation) => UsedLibraries.FindForCompressionAsync(this, server, cancellation),
+    };
 }

@@ -15,6 +15,10 @@ internal static class PrivateFolder
             return;
         }
 
+        // A share has the permissions that its team chose.
+        var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        var isShared = full is ['\\', '\\', ..] || new DriveInfo(full).DriveType == DriveType.Network;
+        Directory.CreateDirectory(isShared ? full : Path.GetDirectoryName(full) ?? full);
         using var identity = WindowsIdentity.GetCurrent();
         var security = new DirectorySecurity();
         security.SetSecurityDescriptorSddlForm(Acl(identity.User!.Value), AccessControlSections.Access);

@@ -100,7 +100,7 @@ public sealed class PgBackRestClient
 
     private StanzaReader Reader(INode node) => new(On(node), node);
 
-    private PgBackRestCommands On(INode node) => _commands with { User = UserOn(node.Definition) };
+    internal PgBackRestCommands On(INode node) => _commands with { User = UserOn(node.Definition) };
 
     /// <summary>Reads the content of the repositories, as the node's pgBackRest reports it.</summary>
     /// <param name="node">The node on which pgBackRest runs.</param>

@@ -24,7 +24,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
 
     // The range of pgBackRest's own exit codes (src/build/error/error.yaml). All others are from the shell, sudo or a
     // signal.
-    private static readonly int[] OwnCodes = [0, .. Enumerable.Range(25, 101)];
+    public static readonly int[] OwnCodes = [0, .. Enumerable.Range(25, 101)];
 
     private static readonly string s_harmlessOptions = EmbeddedText.Read("harmless-options.sed");
     private static readonly string s_findInWal = EmbeddedText.Read("find-in-wal.awk");
@@ -287,6 +287,22 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
             Title = $"pgbackrest --stanza={Stanza} --repo={repository} archive-get {segment}",
             Question = Question("wal", Stanza, repository, string.Join('/', segments), wanted.Text),
             IsSteady = true,
+        };
+    }
+
+    /// <summary>Prints the first of these stored names whose segment does not come with that checksum.</summary>
+    public ObservingCommand FindUnreadable(int repository, string? data, string[] names, TimeSpan timeLimit)
+    {
+        const string Failed = "echo \"ERROR: [$?]: it failed\" >&3";
+        string[] place = data is null ? [] : [$"--pg1-path={data}"];
+        var fetch = $"{ShellQuoting.Quote([.. FetchSegment(repository), .. place])} \"${{name%-*}}\" /dev/stdout";
+        var script = $"exec 3>&1; for name; do sum=$({{ {fetch} 2>&3 || {Failed}; }} | sha1sum) || exit; "
+            + "[ \"${sum%% *}\" = \"${name#*-}\" ] || { echo \"@${name%-*}\"; break; }; done";
+        return new ObservingCommand("sh", ["-c", script, "sh", .. names])
+        {
+            User = User,
+            TimeLimit = timeLimit,
+            Title = $"pgbackrest --stanza={Stanza} --repo={repository} archive-get",
         };
     }
 

@@ -26,6 +26,12 @@ internal static partial class PgBackRestErrors
         "pgBackRest's TLS server does not grant this. On that host, tls-server-auth must have the CN of the client's "
         + "certificate with the stanza, or with * to list all stanzas. Restart the server after a change.";
 
+    private const string CheckHostKey = "ssh does not accept the other host's key. If that host is new, replace its "
+        + "line in ~/.ssh/known_hosts of pgBackRest's user.";
+
+    private const string CheckLogin = "The repository host refuses the SSH login of pgBackRest's user. Check that "
+        + "user's key, and authorized_keys of the account on the repository host.";
+
     private const string MountAgain =
         "The file server has replaced the export. Run Dismount-PgBackRestRepository, then Mount-PgBackRestRepository.";
 
@@ -129,6 +135,8 @@ internal static partial class PgBackRestErrors
     {
         var (kind, remedy) = message switch
         {
+            _ when IsOfHostKey(message) => (DrErrorKind.Remote, CheckHostKey),
+            _ when Has(message, "Permission denied (") => (DrErrorKind.Permission, CheckLogin),
             _ when IsNotGranted(message) => (DrErrorKind.Permission, CheckGrant),
             _ when IsOfTls(message) => (DrErrorKind.Remote, CheckCertificates),
             _ when Has(message, "Stale file handle") => (DrErrorKind.Remote, MountAgain),
@@ -305,6 +313,7 @@ internal static partial class PgBackRestErrors
     public static string ConnectionRemedy(string text) => text switch
     {
         _ when IsNotGranted(text) => CheckGrant,
+        _ when IsOfHostKey(text) => CheckHostKey,
         _ when IsOfTls(text) || Has(text, "CryptoError") || Has(text, "TLS error") =>
             "pgN-host must be a name in the server's certificate. Check also the CA and the dates of the certificates "
             + "on both hosts, and restart pgBackRest's server after a change.",
@@ -317,6 +326,9 @@ internal static partial class PgBackRestErrors
         _ => "Over SSH, pgBackRest's user must log in as pgN-host-user without a question, and that login must print "
             + "nothing. For TLS, set pgN-host-type and the certificates. Check also the firewall.",
     };
+
+    // ssh begins its warning of a changed key with a line of @.
+    private static bool IsOfHostKey(string text) => Has(text, "Host key verification failed") || Has(text, "@@@@");
 
     private static bool IsNotGranted(string text) => Has(text, "tls protocol") && Has(text, "access denied");
 

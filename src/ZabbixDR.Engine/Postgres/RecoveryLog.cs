@@ -64,6 +64,18 @@ internal sealed partial record RecoveryLog
     /// <summary>Whether the server was ended because the disk had too little space left for others.</summary>
     public bool RanOutOfSpace { get; private init; }
 
+    /// <summary>The segment at which the recovery failed; null if it has not.</summary>
+    public UnreadableSegment? Unreadable { get; private init; }
+
+    /// <summary>
+    /// The last two segments that were fetched before an invalid record. PostgreSQL takes that for the end of the WAL.
+    /// </summary>
+    public (string? Before, string? Last) Suspects { get; private init; }
+
+    private string? SegmentBefore { get; init; }
+
+    private string? FetchError { get; init; }
+
     /// <summary>Reads a log.</summary>
     public static RecoveryLog Read(IEnumerable<string> lines) =>
         lines.Aggregate(new RecoveryLog(), (log, line) => log.Then(line));
@@ -71,7 +83,7 @@ internal sealed partial record RecoveryLog
     /// <summary>This log with one more line.</summary>
     public RecoveryLog Then(string line) => Line().Match(line) is { Success: true } match
         ? With(match.Groups["level"].ValueSpan, match.Groups["text"].Value)
-        : this with { RanOutOfSpace = RanOutOfSpace || FreeSpace.RanOut(line) };
+        : this with { RanOutOfSpace = RanOutOfSpace || FreeSpace.RanOut(line), FetchError = WithFetchError(line) };
 
     /// <summary>This log with the server's own answer, which overrides what the messages say of its state.</summary>
     public RecoveryLog With(StandaloneState? state) => state is null ? this : this with
@@ -123,6 +135,16 @@ internal sealed partial record RecoveryLog
                 + "shows them. Use -TargetLsn then."
             : null;
 
+    // pgBackRest indents the further lines of an error. The headers of HTTP follow after the second one.
+    private string? WithFetchError(string line) => line.Split("ERROR: [", 2) switch
+    {
+        [_, var error] => $"[{error.Trim()}",
+        [[' ', ..]] when FetchError is [.., ':'] => $"{FetchError} {line.Trim().TrimEnd(':')}",
+        _ => FetchError,
+    };
+
+    private RecoveryLog With(UnreadableSegment segment) => this with { Unreadable = segment, Fatal = $"{segment}" };
+
     private bool StopsAtEndOf(string side, string transaction) =>
         StopsWith($"{side} commit of {transaction}") || StopsWith($"{side} abort of {transaction}");
 
@@ -131,6 +153,9 @@ internal sealed partial record RecoveryLog
     private RecoveryLog With(ReadOnlySpan<char> level, string text) => level switch
     {
         "LOG" => WithLog(text),
+        "FATAL" when NotRestored().Match(text) is { Success: true, Groups: var file } => With(new UnreadableSegment(
+            file[1].Value, file[2].Success ? UnreadableSegment.WrongContent : FetchError ?? text)),
+        "FATAL" when Unreadable is not null => this,
         "FATAL" or "PANIC" => this with { Fatal = text },
         "HINT" when Fatal is { } fatal && fatal != LimitTooLow => this with { Fatal = $"{fatal}. {text.TrimEnd('.')}" },
         "WARNING" when text.StartsWith(LimitTooLow, StringComparison.Ordinal) => this with { Fatal = text },
@@ -147,7 +172,8 @@ internal sealed partial record RecoveryLog
         _ when After(text, "selected new timeline ID: ") is { } timeline =>
             this with { Timeline = int.Parse(timeline, CultureInfo.InvariantCulture) },
         _ when Restored().Match(text) is { Success: true } restored =>
-            this with { LastSegment = restored.Groups[1].Value },
+            this with { SegmentBefore = LastSegment, LastSegment = restored.Groups[1].Value, FetchError = null },
+        _ when InvalidRecord().IsMatch(text) => this with { Suspects = (SegmentBefore, LastSegment) },
         _ when After(text, "starting ")?.Contains("recovery", StringComparison.Ordinal) == true =>
             new RecoveryLog { HasBegun = true, LastSegment = LastSegment },
         // The second text is that of PostgreSQL 12.
@@ -175,4 +201,13 @@ internal sealed partial record RecoveryLog
 
     [GeneratedRegex("^restored log file \"([0-9A-F]{24})\" from archive$")]
     private static partial Regex Restored();
+
+    [GeneratedRegex("^(?:could not restore|archive) file \"([0-9A-F]{24})\" (?:from archive|(has wrong size))")]
+    private static partial Regex NotRestored();
+
+    // report_invalid_record in src/backend/access/transam/xlogreader.c.
+    [GeneratedRegex(
+        "^(invalid (record|resource|magic|info|contrecord)|incorrect resource|record (with|length)|unexpected pageaddr"
+        + "|there is no contrecord|contrecord is|out-of-sequence timeline|unexpected timeline|WAL file is from)")]
+    private static partial Regex InvalidRecord();
 }

@@ -245,6 +245,17 @@ internal sealed record StandaloneServer(
     /// <summary>The server's command line for display in a plan.</summary>
     public string Shown() => ShellQuoting.Quote([$"{BinDirectory}/postgres", "-D", DataDirectory, .. AllOptions()]);
 
+    /// <summary>This server, for which the archive ends before a segment; unchanged for null.</summary>
+    public StandaloneServer EndingBefore(string? segment)
+    {
+        const string Setting = "restore_command=";
+        return segment is null ? this : this with { Options = [.. Options.Select(Guard)] };
+
+        string Guard(string option) => option.StartsWith(Setting, StringComparison.Ordinal)
+            ? option.Insert(Setting.Length, $"[ %f != {segment} ] || exit 1; ")
+            : option;
+    }
+
     private string[] AllOptions() =>
         [.. StandaloneSettings.Arguments(StandaloneSettings.Of(Folder, DataDirectory, Settings)), .. Options];
 

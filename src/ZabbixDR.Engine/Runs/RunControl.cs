@@ -142,6 +142,9 @@ public static class RunControl
             DeadServices = new(deployment, nodes, history, messages),
             Waited = () => permit.Waited,
             Observe = ObserveAsync,
+            Explain = history.Plan.Request is RecoveryRequest request
+                ? (failure, stop) => request.ExplainAsync(deployment, history.Plan, failure, stop)
+                : null,
             Measure = stop => MeasureAsync(deployment, nodes, history, stop),
         };
         return await executor.RunAsync(messages, cancellation).ConfigureAwait(false);

@@ -31,6 +31,8 @@ internal sealed class RunErrors(RunHistory history)
     /// <error>The run failed before it changed anything in use.</error>
     public DrException NothingBegun(DrPlanStep? step, DrException failure, string? kept)
     {
+        const string Again = "Fix the cause and start again.";
+        var next = new RunOptions(history, RunLeftovers.None).Instead;
         var release = kept is null
             ? "The lock is released."
             : $"The lock could not be released everywhere ({kept.TrimEnd('.')}). "
@@ -40,7 +42,7 @@ internal sealed class RunErrors(RunHistory history)
             step?.Node ?? failure.Node,
             Tried(step),
             Cause(step, failure),
-            $"Nothing that is in use was changed. {release} Fix the cause and start again.",
+            $"Nothing that is in use was changed. {release} {next?.Advise(next.Command) ?? Again}",
             failure);
     }
 

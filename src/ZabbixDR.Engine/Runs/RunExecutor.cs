@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Runs;
@@ -67,6 +68,9 @@ internal sealed class RunExecutor
 
     /// <summary>Reads the nodes after a failure, so that the error advises only what would work.</summary>
     public Func<CancellationToken, Task<RunLeftovers>>? Observe { get; init; }
+
+    /// <summary>See <see cref="RecoveryRequest.ExplainAsync"/>.</summary>
+    public Func<DrException, CancellationToken, Task<(DrException, NewAttempt?)>>? Explain { get; init; }
 
     private DrPlan Plan => _history.Plan;
 
@@ -243,6 +247,15 @@ internal sealed class RunExecutor
                 _ => await TimeOutAsync(step, watch.Last, error).ConfigureAwait(false),
             };
             var facts = new Dictionary<string, string> { [JournalLine.ErrorFact] = failure.Id };
+            if (Explain is { } explain)
+            {
+                await TryAsync(async () =>
+                {
+                    (failure, var instead) = await explain(failure, cancellation).ConfigureAwait(false);
+                    instead?.AddTo(facts);
+                }).ConfigureAwait(false);
+            }
+
             var state = StepState.NotDone(failure.Message) with { Facts = facts };
             await EndAsync(step, DrStepStatus.Failed, state, Worked()).ConfigureAwait(false);
             throw failure;

@@ -89,6 +89,14 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
     /// <summary>The last failure of a step that is still to do; null if there is none.</summary>
     public JournalLine? LastFailure => Failures.LastOrDefault();
 
+    /// <summary>The recovery that avoids what the run has failed at; null if none is known.</summary>
+    public NewAttempt? Instead => NewAttempt.In(LastFailure);
+
+    /// <summary>The commands that end the run and start <see cref="Instead"/>.</summary>
+    public string? StartOver => Instead is { } next && !HasEnded && Missing is [] && NoResume is null
+        ? $"{(next.UndoesFirst ? Undo : null) ?? Abandon}; {next.Command}"
+        : null;
+
     /// <summary>Whether a resume has failed like the attempt before it, or is sure to.</summary>
     public bool KeepsFailing => LastFailure is { } last
         && ErrorOf(last) is { } error and not nameof(RunErrors.StepStopped)
@@ -105,6 +113,11 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
     {
         get
         {
+            if (StartOver is { } commands)
+            {
+                return Instead!.Advise(commands) + (Resume is null ? "" : $" If you can fix the cause: {Resume}.");
+            }
+
             var missing = string.Join(", ", Missing);
             string?[] sentences =
             [

@@ -15,14 +15,19 @@ public sealed class CheckSnapshotCopies(DeploymentSession deployment)
     public async Task<EtcdSnapshotCheck> RunAsync(string node, string path, CancellationToken cancellation)
     {
         var (timer, directory) = (ElapsedTimer.StartNew(), AsOwner.FolderOf(path));
+        var stored = deployment.Configuration.Repository(node) is { } place
+            ? new SnapshotsInRepository(deployment, place)
+            : null;
         if (!_verified.TryGetValue((node, directory), out var files))
         {
-            _verified[(node, directory)] = files = await SnapshotsOnNode
-                .ListAsync(deployment.Nodes.Get(node), directory, verify: true, [], cancellation).ConfigureAwait(false);
+            _verified[(node, directory)] = files = await (stored?.ListAsync(0, cancellation) ?? SnapshotsOnNode
+                .ListAsync(deployment.Nodes.Get(node), directory, verify: true, [], cancellation))
+                .ConfigureAwait(false);
         }
 
         var file = files.FirstOrDefault(one => one.Path == path)
             ?? throw SnapshotStore.EtcdSnapshotMissing($"{node}:{path}");
+        file = stored is null ? file : await stored.VerifyAsync(file, cancellation).ConfigureAwait(false);
         return new EtcdSnapshotCheck
         {
             Node = node,

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Snapshots;
 using ZabbixDR.Engine.Nodes;
@@ -25,8 +26,9 @@ public sealed class SnapshotStore(DeploymentSession deployment, string directory
         "it is the newest valid snapshot there, by time or by revision, or a newer one that cannot be read";
 
     /// <summary>Fetches a copy from a node, and returns its path on this machine. A restore needs it here.</summary>
-    public Task<string> FetchAsync(string node, string path, CancellationToken cancellation) => FetchFile.RunAsync(
-        deployment.Nodes.Get(node), path, directory, SnapshotName.Extension, progress, cancellation);
+    public Task<string> FetchAsync(string node, string path, CancellationToken cancellation) =>
+        Repository(node) is { } place ? KeepAsync(place, path, cancellation) : FetchFile.RunAsync(
+            deployment.Nodes.Get(node), path, directory, SnapshotName.Extension, progress, cancellation);
 
     /// <summary>
     /// Lists the snapshots that an administrator's script has left in the customary directory of etcd's members, unless
@@ -76,6 +78,34 @@ public sealed class SnapshotStore(DeploymentSession deployment, string directory
     private protected override Task<IReadOnlyList<EtcdSnapshotFile>> ListOnNodeAsync(
         INode node, string folder, bool verify, CancellationToken cancellation) =>
         SnapshotsOnNode.ListAsync(node, folder, verify, _members, cancellation);
+
+    private protected override IReadOnlyList<IRepositoryPlace> Repositories { get; } =
+        deployment.Configuration.Repositories();
+
+    private protected override Task<IReadOnlyList<EtcdSnapshotFile>> ListInAsync(
+        IRepositoryPlace place, int valid, CancellationToken cancellation) =>
+        new SnapshotsInRepository(deployment, place).ListAsync(valid, cancellation);
+
+    private protected override async Task<string> PutAsync(
+        IRepositoryPlace place, string file, ChangePermit permit, CancellationToken cancellation)
+    {
+        var key = deployment.Configuration.Key(cancellation)!;
+        using var snapshot = File.OpenRead(file);
+        using var encrypted = await SealedCopy
+            .MakeAsync(directory, key, stream => snapshot.CopyToAsync(stream, cancellation), cancellation)
+            .ConfigureAwait(false);
+        return await place.PutAsync(Path.GetFileName(file) + SealedCopy.Extension, encrypted, permit, cancellation)
+            .ConfigureAwait(false);
+    }
+
+    private protected override async Task<string> KeepAsync(
+        IRepositoryPlace place, string path, CancellationToken cancellation)
+    {
+        var key = deployment.Configuration.Key(cancellation)!;
+        using var copy = await place.OpenAsync(path, cancellation).ConfigureAwait(false);
+        return await SealedCopy.KeepAsync(copy, UnixPath.Name(path), directory, key, cancellation)
+            .ConfigureAwait(false);
+    }
 
     private protected override Task<BackupRetention<EtcdSnapshotFile>> RetentionAsync(
         IReadOnlyList<EtcdSnapshotFile> kept, CancellationToken cancellation) =>

@@ -1,4 +1,6 @@
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Recovery.Everything;
+using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Leftovers;
 
 namespace ZabbixDR.Engine.Status;
@@ -34,7 +36,14 @@ internal static class LostData
         {
             var smaller = "To go on without a host, take it out of the topology file, and connect again.";
             var note = state.Leftovers.Blocks is [] || fenced is [] ? scenario.Note : smaller;
-            return scenario with { Next = "Restore-DrCluster", Note = note };
+
+            // Without its parameters, a rebuild would pass its target, or meet the same damage again.
+            var run = state.Leftovers.Blocks.Select(block => block.Data?.Run)
+                .Where(one => one?.Plan.Request is ClusterRestoreRequest).MaxBy(one => one!.Plan.Id);
+            var instead = run is null ? null : new RunOptions(run, state.Leftovers).Instead;
+            var same = run?.Plan.Request is ClusterRestoreRequest request ? request with { Node = null } : null;
+            var next = instead?.Command ?? same?.CommandLine() ?? "Restore-DrCluster";
+            return scenario with { Next = next, Loses = instead?.Loses ?? scenario.Loses, Note = note };
         }
 
         // etcd still has Patroni's keys, so only the database is recovered.

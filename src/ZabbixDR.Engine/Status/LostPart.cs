@@ -81,14 +81,19 @@ internal static class LostPart
     private static DrScenario? Etcd(Situation now)
     {
         var state = now.State;
-        return LostQuorum.Alarm(now, Of(now, "")) ?? First(state.Readings.Etcd, member => member.Endpoint switch
+        
+        // A refused login says nothing about a member, and must not hide one that is down.
+        var members = state.Readings.Etcd.OrderBy(member => member.Endpoint.State == EtcdEndpointState.Refused);
+        return LostQuorum.Alarm(now, Of(now, "")) ?? First(members, member => member.Endpoint switch
         {
             { HasLeader: not false } when !state.Etcd.Healthy.Contains(member.Name)
                 && LostService.Late(now, member.Name, NodeRole.Etcd) is { } late => late,
             { State: EtcdEndpointState.Unreachable } =>
                 LostQuorum.OfMember(now, member, Of(now, $"etcd on {member} does not answer")),
             _ when state.Etcd.Healthy.Contains(member.Name) => null,
-            var endpoint => Of(now, $"etcd on {member} is not a healthy voter") with
+            var endpoint => Of(now, endpoint.State == EtcdEndpointState.Refused
+                ? $"The state of etcd on {member} is not known with this login"
+                : $"etcd on {member} is not a healthy voter") with
             {
                 Cause = Causes.Of(state, member.Name, NodeRole.Etcd),
                 Decision = endpoint.Reason ?? "It is a learner. Once it has caught up, run: etcdctl member promote",

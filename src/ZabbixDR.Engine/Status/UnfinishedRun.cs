@@ -70,6 +70,18 @@ internal static class UnfinishedRun
             return LostQuorum.Judge(now)! with { Evidence = scenario.Evidence };
         }
 
+        if (options is { StartOver: { } commands, Instead.Loses: var loses } && run.Status == DrRunStatus.Failed)
+        {
+            return scenario with
+            {
+                Cause = options.LastFailure!.Detail,
+                Loses = loses ?? run.Plan.Loses ?? "not known",
+                Decision = loses is null ? null : "Accept the loss, or put a whole copy of that file back.",
+                Next = commands,
+                Note = options.Resume is { } same ? $"If you can fix the cause: {same}." : null,
+            };
+        }
+
         var full = state.Nodes.FirstOrDefault(node => NodeDisks.FindFull(state, node.Name) is not null)?.Name;
         var isInVain = options.KeepsFailing && full is null && missing is [];
         var resume = isInVain ? null : options.Resume;

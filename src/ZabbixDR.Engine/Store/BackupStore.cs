@@ -5,8 +5,9 @@ using ZabbixDR.Engine.Nodes.Files;
 namespace ZabbixDR.Engine.Store;
 
 /// <summary>
-/// Keeps the backup files of one kind: in a directory on this machine, and as copies on nodes. A node that fails
-/// affects no other place. Each kind has its own file format and error ids. An instance serves one command.
+/// Keeps the backup files of one kind: in a directory on this machine, and as copies on nodes and in the repositories.
+/// A place that fails affects no other. Each kind has its own file format and error ids. An instance serves one
+/// command.
 /// </summary>
 /// <param name="nodes">The nodes of the deployment.</param>
 /// <param name="copies">The names of the nodes that keep copies.</param>
@@ -26,25 +27,38 @@ public abstract class BackupStore<T>(NodeSet nodes, IReadOnlyList<string> copies
     /// <summary>The end of the question before a backup: where it is copied, and what expires.</summary>
     public string DescribeKeeping(bool expires)
     {
-        var places = copies.Count == 0 ? "" : $", with copies on {string.Join(", ", copies)}";
+        var names = copies.Concat(Repositories.Select(place => place.Name)).ToList();
+        var places = names.Count == 0 ? "" : $", with copies on {string.Join(", ", names)}";
         return expires && keepDays is { } days ? $"{places}, and remove {Noun}s older than {days} days" : places;
     }
 
     /// <summary>Lists the files of all places, newest first.</summary>
     /// <param name="verify">Whether to verify the files, if their kind allows that where they are stored.</param>
     /// <param name="cancellation">Ends the wait.</param>
-    public async Task<(IReadOnlyList<T> Files, IReadOnlyList<DrException> Failures)> ListAsync(
-        bool verify, CancellationToken cancellation)
+    public Task<(IReadOnlyList<T> Files, IReadOnlyList<DrException> Failures)> ListAsync(
+        bool verify, CancellationToken cancellation) => ListAsync(verify ? int.MaxValue : 0, cancellation);
+
+    // To verify a file of a repository is to download it, so that ends once enough valid ones are found.
+    private async Task<(IReadOnlyList<T> Files, IReadOnlyList<DrException> Failures)> ListAsync(
+        int valid, CancellationToken cancellation)
     {
+        var verify = valid > 0;
+        var stored = InEachRepositoryAsync(place => ListInAsync(place, valid, cancellation));
         var (files, unlisted) = await StoredBackups.ListAsync(
             copies.Select(nodes.Get), (node, stop) => ListOnNodeAsync(node, nodeDirectory, verify, stop), cancellation)
             .ConfigureAwait(false);
         var failures = unlisted.ConvertAll(one => one.Failure);
+        foreach (var (_, found, failure) in await stored.ConfigureAwait(false))
+        {
+            files.AddRange(found ?? []);
+            failures.AddRange(failure is null ? [] : [failure]);
+        }
+
         files.AddRange(await ListHereAsync(verify, failures.Add, cancellation).ConfigureAwait(false));
         return (StoredBackups.NewestFirst(files), failures);
     }
 
-    /// <summary>Copies a file of this machine to all nodes at once. Each node verifies its copy.</summary>
+    /// <summary>Copies a file of this machine to all nodes, and then to all repositories. Each copy is verified.</summary>
     public async Task<IReadOnlyList<(string Node, string Path, DrException? Failure)>> CopyAsync(
         string file, string sha256, ChangePermit permit, CancellationToken cancellation)
     {
@@ -57,7 +71,25 @@ public abstract class BackupStore<T>(NodeSet nodes, IReadOnlyList<string> copies
             _copyFailures.AddRange(failure is null ? [] : [failure]);
         }
 
+        foreach (var (place, stored, failure) in await InEachRepositoryAsync(StoreAsync).ConfigureAwait(false))
+        {
+            made.Add((place, stored ?? Path.GetFileName(file), failure));
+            _copyFailures.AddRange(failure is null ? [] : [failure]);
+        }
+
         return made;
+
+        async Task<string> StoreAsync(IRepositoryPlace place)
+        {
+            try
+            {
+                return await PutAsync(place, file, permit, cancellation).ConfigureAwait(false);
+            }
+            catch (Exception error) when (FileErrors.Knows(error))
+            {
+                throw Unreadable(file, error);
+            }
+        }
 
         async Task<string> SendAsync(INode node, CancellationToken stop)
         {
@@ -79,7 +111,7 @@ public abstract class BackupStore<T>(NodeSet nodes, IReadOnlyList<string> copies
     public async Task<RetentionResult<T>> ChooseAsync(
         IEnumerable<T>? asked, DateTimeOffset? before, int? keepLast, CancellationToken cancellation)
     {
-        var (kept, unread) = await ListAsync(verify: true, cancellation).ConfigureAwait(false);
+        var (kept, unread) = await ListAsync(keepLast ?? 1, cancellation).ConfigureAwait(false);
         var reached = asked?.Where(file => file.Node is null || unread.All(one => one.Node != file.Node)).ToList();
         var rules = await RetentionAsync(kept, cancellation).ConfigureAwait(false);
         var chosen = await rules.ChooseAsync(kept, reached, before, keepLast, cancellation).ConfigureAwait(false);
@@ -96,6 +128,12 @@ public abstract class BackupStore<T>(NodeSet nodes, IReadOnlyList<string> copies
             if (file.Node is null)
             {
                 File.Delete(file.Path);
+                return null;
+            }
+
+            if (Repository(file.Node) is { } place)
+            {
+                await RemoveAsync(place, file.Path, permit, cancellation).ConfigureAwait(false);
                 return null;
             }
 
@@ -138,6 +176,53 @@ public abstract class BackupStore<T>(NodeSet nodes, IReadOnlyList<string> copies
         return (removed, failures);
     }
 
+    /// <summary>
+    /// Fetches the newest file of the repositories from before a time, unless this machine has one that is as new.
+    /// </summary>
+    /// <returns>The failures of the repositories and the files that were passed over.</returns>
+    public async Task<IReadOnlyList<DrException>> FetchNewestAsync(DateTimeOffset? before, CancellationToken stop)
+    {
+        var listed = await InEachRepositoryAsync(place => ListInAsync(place, 0, stop)).ConfigureAwait(false);
+        var failures = listed.Select(one => one.Failure).OfType<DrException>().ToList();
+        var here = listed.Length == 0 ? null : await DrException
+            .UnlessAbsentAsync(() => ListHereAsync(verify: false, failures.Add, stop)).ConfigureAwait(false);
+        var files = StoredBackups.NewestFirst(listed.SelectMany(one => one.Value ?? []).Concat(here ?? []))
+            .Where(file => !(file.CreatedAt > before)).ToList();
+        var own = files.Find(file => file.Node is null)?.CreatedAt;
+        foreach (var file in files.TakeWhile(file => !(file.CreatedAt <= own)))
+        {
+            var (_, failure) = await DrException.TryAsync(() => KeepAsync(Repository(file.Node)!, file.Path, stop))
+                .ConfigureAwait(false);
+            if (failure is null)
+            {
+                break;
+            }
+
+            failures.Add(failure);
+        }
+
+        return failures;
+    }
+
+    private protected abstract IReadOnlyList<IRepositoryPlace> Repositories { get; }
+
+    private protected IRepositoryPlace? Repository(string? name) =>
+        Repositories.FirstOrDefault(place => place.Name == name);
+
+    private protected abstract Task<IReadOnlyList<T>> ListInAsync(
+        IRepositoryPlace place, int valid, CancellationToken cancellation);
+
+    private protected abstract Task<string> PutAsync(
+        IRepositoryPlace place, string file, ChangePermit permit, CancellationToken cancellation);
+
+    /// <summary>Fetches a copy into the directory on this machine, and returns its path there.</summary>
+    private protected abstract Task<string> KeepAsync(
+        IRepositoryPlace place, string path, CancellationToken cancellation);
+
+    private protected virtual Task RemoveAsync(
+        IRepositoryPlace place, string path, ChangePermit permit, CancellationToken cancellation) =>
+        place.RemoveAsync(path, permit, cancellation);
+
     private protected abstract Task<IReadOnlyList<T>> ListHereAsync(
         bool verify, Action<DrException> failed, CancellationToken cancellation);
 
@@ -156,4 +241,12 @@ public abstract class BackupStore<T>(NodeSet nodes, IReadOnlyList<string> copies
     // A node that is off fails its copy and then its listing. One error is enough.
     private IEnumerable<DrException> Unreported(IEnumerable<DrException> unread) =>
         unread.Where(failure => !_copyFailures.Exists(reported => reported.Node == failure.Node));
+
+    private Task<(string Place, TValue? Value, DrException? Failure)[]> InEachRepositoryAsync<TValue>(
+        Func<IRepositoryPlace, Task<TValue>> work)
+        where TValue : class => Task.WhenAll(Repositories.Select(async place =>
+        {
+            var (value, failure) = await DrException.TryAsync(() => work(place)).ConfigureAwait(false);
+            return (place.Name, value, failure?.For(place.Name));
+        }));
 }

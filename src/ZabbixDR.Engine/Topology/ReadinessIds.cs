@@ -28,6 +28,7 @@ internal static class ReadinessIds
         "patroni.paused", "cluster.standby", "cluster.sync-standby", "zabbix.servers", "zabbix.database-path",
         "patroni.login", "node.clock", "etcd.certificates", "etcd.snapshot-age", "configuration.age",
         "configuration.current",
+        "repository.copies",
 
         // The plans of the recoveries, which depend on all of the above.
         "recovery.point-in-time", "recovery.failover", "recovery.etcd-quorum", "recovery.etcd-snapshot",

@@ -26,6 +26,8 @@ internal sealed class TopologyBuilder
         root.RequiredInteger("version", 1, 1);
         var sites = ReadSites(root.RequiredSection("sites"));
         var nodes = ReadNodes(root.RequiredSection("nodes"), sites);
+        var (postgres, pgBackRest) = (root.Section("postgres"), root.Section("pgbackrest"));
+        var hasRepository = postgres is not null && pgBackRest is not null;
         var topology = new DrTopology
         {
             Name = root.RequiredText("name") ?? "",
@@ -33,13 +35,13 @@ internal sealed class TopologyBuilder
             Access = ReadAccess(root.RequiredSection("access")),
             Sites = sites,
             Nodes = nodes,
-            Postgres = ReadPostgres(root.Section("postgres")),
+            Postgres = ReadPostgres(postgres),
             Pooler = ReadPooler(root.Section("pooler")),
             Patroni = ReadPatroni(root.Section("patroni")),
             Etcd = ReadEtcd(root.Section("etcd")),
-            PgBackRest = new PgBackRestSection(Secret, nodes).Read(root.Section("pgbackrest")),
+            PgBackRest = new PgBackRestSection(Secret, nodes).Read(pgBackRest),
             Zabbix = ReadZabbix(root.Section("zabbix")),
-            Configuration = ReadConfiguration(root.Section("configuration")),
+            Configuration = ReadConfiguration(root.Section("configuration"), hasRepository),
             Schedule = ReadSchedule(root.Section("schedule")),
             Readiness = ReadinessSection.Read(root.Section("readiness"), nodes, Absolute),
             Approval = ReadApproval(root.Section("approval")),
@@ -271,7 +273,7 @@ internal sealed class TopologyBuilder
         return settings;
     }
 
-    private ConfigurationSettings? ReadConfiguration(YamlSection? section)
+    private ConfigurationSettings? ReadConfiguration(YamlSection? section, bool hasRepository)
     {
         if (section is null)
         {
@@ -286,7 +288,21 @@ internal sealed class TopologyBuilder
             NodeDirectory = section.NodePath("nodeDirectory") ?? ConfigurationSettings.DefaultNodeDirectory,
             Include = section.Texts("include") ?? [],
             Exclude = section.Texts("exclude") ?? [],
+            InRepository = section.Flag("inRepository") is true,
         };
+        if (settings is { InRepository: true, Key: null })
+        {
+            section.Error(
+                "inRepository",
+                "configuration.inRepository needs configuration.key: the copies have all passwords and private keys. "
+                + "Make a key with: openssl rand -hex 32");
+        }
+
+        if (settings.InRepository && !hasRepository)
+        {
+            section.Error("inRepository", "configuration.inRepository needs the sections pgbackrest and postgres.");
+        }
+
         section.RejectOthers();
         return settings;
     }
@@ -369,15 +385,13 @@ internal sealed class TopologyBuilder
         }
     }
 
-    private string? Absolute(string? path)
-    {
-        if (path is null)
-        {
-            return null;
-        }
+    private string? Absolute(string? path) => path is null ? null : Absolute(path, _folder);
 
+    /// <summary>The file on this machine that a path in a topology file means.</summary>
+    public static string Absolute(string path, string folder)
+    {
         var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
         var full = path is ['~', '/' or '\\', .. var rest] ? Path.Combine(home, rest) : path;
-        return Path.GetFullPath(full, _folder);
+        return Path.GetFullPath(full, folder);
     }
 }

@@ -54,7 +54,7 @@ internal static class ZabbixVersion
             .ConfigureAwait(false);
         if (failure is not null && !IsDamage(failure))
         {
-            throw failure.With("The version of Zabbix's database could not be checked, so nothing was changed.");
+            throw failure.With($"Zabbix's version could not be checked, so nothing was changed. Try again. {instead}");
         }
 
         if (version is not null && !IsKnown(version))
@@ -66,7 +66,7 @@ internal static class ZabbixVersion
     /// <summary>Whether the database, the table, its column or its file is missing, or a page is corrupt.</summary>
     internal static bool IsDamage(DrException failure) => failure.InnerException is DbException
     {
-        SqlState: "3D000" or "42P01" or "42703" or "58P01" or "XX001" or "XX002",
+        SqlState: "3D000" or "42P01" or "42703" or "55000" or "58030" or "58P01" or "XX001" or "XX002",
     };
 
     /// <error>The command writes to Zabbix's tables, and does not know the schema of this version.</error>

@@ -29,4 +29,10 @@ public sealed record ConfigurationSettings(string Directory, int? KeepDays)
 
     /// <summary>Paths to leave out, with everything below them, in the same form.</summary>
     public IReadOnlyList<string> Exclude { get => field.Listed(); init; } = [];
+
+    /// <summary>
+    /// Whether archives, etcd snapshots and the topology with its files are also copied into each pgBackRest
+    /// repository, encrypted with <see cref="Key"/>.
+    /// </summary>
+    public bool InRepository { get; init; }
 }

@@ -93,6 +93,8 @@ public sealed class BackupConnectionsTests
     {
         const string Push = "pgbackrest --stanza=main archive-push /var/lib/postgresql/17/main/pg_wal/%f";
 
-        Assert.Equal(Push, new ArchivingTarget("main", null).PushInsteadOf(Push));
+        var target = new ArchivingTarget("main", null) { Postgres = new() { Version = 17 } };
+        Assert.Equal(Push, target.PushInsteadOf(Push));
+        Assert.False((target with { Postgres = new() { Version = 18 } }).IsPush(Push));
     }
 }

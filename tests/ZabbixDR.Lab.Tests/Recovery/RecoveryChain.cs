@@ -218,6 +218,23 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
     // A user's hourly job has run before any disaster, so each recovery must work with what the checks leave behind.
     protected void RunReadiness() => RequireNoFailure("Test-DrReadiness | Where-Object Id -eq zabbix.database-path");
 
+    /// <summary>Turns on the copies in the repository, as getting-started.md does.</summary>
+    protected void KeepCopiesInRepository()
+    {
+        ChangeTopology(RepositoryOnly.TurnOn);
+        Run("Save-EtcdSnapshot; Backup-DrConfiguration");
+        Assert.Equal(CheckStatus.Pass, Assert.Single(Run("Test-DrReadiness repository.copies").As<DrCheck>()).Status);
+    }
+
+    /// <summary>Deletes the topology, its secrets, the archives and the journals, and brings them back.</summary>
+    protected void LoseManagementHost(string repository)
+    {
+        Directory.Delete(_folder, recursive: true);
+        var host = Assert.Single(Run(RepositoryOnly.Command(Lab, _folder, repository)).As<DrManagementHost>());
+        Assert.Equal(TopologyFile, host.Path);
+        Run($"Connect-DrDeployment {TopologyFile}");
+    }
+
     protected void RequireNoFailure(string command)
     {
         var checks = Run(command).As<DrCheck>();

@@ -17,9 +17,14 @@ public sealed class ReferenceChainTests(LabFixture fixture) : RecoveryChain(fixt
         Run("Invoke-DrSwitchback B");
         await PoolerTests.LogInAsync(Lab, "pg-siteB", "read-write");
         await LoseSiteBAsync();
+        KeepCopiesInRepository();
         await MoveRepositoryAsync();
+        await Lab.ExecCheckedAsync("pg-siteA", "cp", "-a", "/mnt/backup/pgbackrest/zabbixdr", "/mnt/backup/moved/");
         await LoseEverythingAsync(rebuild =>
         {
+            // The copies are from before the move, and so is the topology in them.
+            LoseManagementHost("/mnt/backup/moved");
+            ChangeTopology(text => text.Replace("/mnt/backup/pgbackrest", "/mnt/backup/moved"));
             FollowAdvice(rebuild, "/mnt/backup/moved", "/mnt/backup/pgbackrest");
             return Task.FromResult(rebuild);
         });

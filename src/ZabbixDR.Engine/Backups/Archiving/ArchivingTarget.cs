@@ -25,13 +25,15 @@ internal sealed partial record ArchivingTarget(string Stanza, TimeSpan? Timeout)
     /// <summary>The numbers of the repositories.</summary>
     public IReadOnlyList<int> Repositories { get; init; } = [1];
 
+    public PostgresSettings? Postgres { get; init; }
+
     /// <summary>The command of the replica method. Patroni runs it without a shell, so it needs no quotes.</summary>
     public string Restore => $"pgbackrest {Option} --delta --type=standby restore";
 
     private string Option => ShellQuoting.Quote([$"--stanza={Stanza}"]);
 
     public bool IsPush(string? command) =>
-        Runs(FullPath().Replace(PlainPush(command) ?? "", "%p"), "archive-push", "%p");
+        Runs(WithoutPath(PlainPush(command) ?? ""), "archive-push", "%p");
 
     /// <summary>Whether an archive_command also has the form that the number of repositories needs.</summary>
     public bool IsWantedPush(string? command) =>
@@ -43,7 +45,7 @@ internal sealed partial record ArchivingTarget(string Stanza, TimeSpan? Timeout)
         var plain = IsPush(command) ? PlainPush(command)! : $"pgbackrest {Option} archive-push \"%p\"";
         return Repositories.Count > 1
             ? ArchiveCommand.For(
-                PushArguments().Replace(FullPath().Replace(plain, "%p"), "").Trim(), Stanza, Repositories)
+                PushArguments().Replace(WithoutPath(plain), "").Trim(), Stanza, Repositories)
             : plain;
     }
 
@@ -94,7 +96,14 @@ internal sealed partial record ArchivingTarget(string Stanza, TimeSpan? Timeout)
         return Runs(call, "archive-get", "%f", "%p") ? Arguments().Replace(call!, "").Trim() : $"pgbackrest {Option}";
     }
 
-    // pgBackRest takes a segment by its full path too.
+    // pgBackRest takes a segment by its full path too. That may be left over from before a major upgrade.
+    private string WithoutPath(string command) => FullPath().Replace(
+        command, path => path.Groups[1].Value is var folder && (folder is "" || IsData(folder)) ? "%p" : path.Value);
+
+    private bool IsData(string folder) => Postgres?.DataDirectory is { } data
+        ? folder == $"{data.TrimEnd('/')}/"
+        : folder.Contains($"/{Postgres?.Version}/", StringComparison.Ordinal);
+
     [GeneratedRegex(@"(?<= [""']?)(/[^ ""']*/)?pg_wal/%f")]
     private static partial Regex FullPath();
 

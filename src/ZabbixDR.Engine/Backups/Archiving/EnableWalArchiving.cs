@@ -75,6 +75,7 @@ public sealed class EnableWalArchiving
     {
         var target = new ArchivingTarget(deployment.PgBackRest.Stanza, request.ArchiveTimeout)
         {
+            Postgres = deployment.Topology.Postgres,
             Repositories = [.. deployment.Topology.PgBackRest!.Repositories.Select(one => one.Number)],
         };
         var nodes = await ReadNodesAsync(deployment, new(target), cancellation).ConfigureAwait(false);

@@ -114,7 +114,8 @@ internal sealed class ArchivingDiagnosis : ICheck
         }
 
         if (context.Deployment.Topology.PgBackRest is not { } settings
-            || new ArchivingTarget(settings.Stanza, null).IsPush(archiver.ArchiveCommand))
+            || new ArchivingTarget(settings.Stanza, null) { Postgres = context.Deployment.Topology.Postgres }
+                .IsPush(archiver.ArchiveCommand))
         {
             return null;
         }

@@ -19,6 +19,7 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
         "etcd.snapshot-age", "recovery.etcd-snapshot", "configuration.age", "configuration.protection",
         "recovery.rebuild", "runbook.current", "schedule.etcd-snapshot", "schedule.configuration",
         "schedule.restore-drill", "schedule.readiness", "topology.current", "configuration.current",
+        "repository.copies",
     ];
 
     // The profile Observe does what it can of these, and takes the rest from the record.

@@ -64,6 +64,20 @@ internal sealed class RepositoryHostConnections : LoginCheck
 
             var (_, failure, _) = await deployment.PgBackRest.ConfigurationOn(host)
                 .TryServerAsync(own.Text, entry, cancellation).ConfigureAwait(false);
+
+            // pgBackRest compares the path as text, but only on the primary.
+            var option = $"pg{entry.Number}-path";
+            var path = own.Text.Find(deployment.PgBackRest.Stanza, option)?.TrimEnd('/');
+            if (failure is null && node is not null && state.Topology.Postgres!.DataDirectory is { } data
+                && path != data.TrimEnd('/'))
+            {
+                return To(node.Name, $"Set {option} in {own.Path} to the server's data_directory.") with
+                {
+                    Result = new(LoginOutcome.Refused, $"{option} is {path}, and the topology has {data}"),
+                    IsOptional = true,
+                };
+            }
+
             var remedy = PgBackRestErrors.ConnectionRemedy(failure ?? "")
                 .Replace("pgN-", $"pg{entry.Number}-", StringComparison.Ordinal);
             var retired = node is null ? $" If that server was retired, remove it from {own.Path}." : "";

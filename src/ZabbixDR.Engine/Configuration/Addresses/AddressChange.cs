@@ -170,7 +170,8 @@ internal sealed partial record AddressChange(IReadOnlyList<AddressMove> Moves, b
 
     [GeneratedRegex(
         """(^\s*(name|Hostname|HANodeName)|(ETCD_|PATRONI_|--)name|password|passwd|secret|PSKIdentity)"""
-        + """["'\]]*(\s*[=:]\s*|\s+)[^\s,@]*$""",
+        + """["'\]]*(\s*[=:]\s*|\s+)[^\s,@]*$"""
+        + @"|^\s*(replicatefrom|trigger-value|synchronous_standby_names)\s*[=:]",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex NoAddress();
 }

@@ -48,4 +48,13 @@ internal sealed partial class ArchiveName
 
     [GeneratedRegex(@"\A(\d{8}T\d{6}Z)(-\d+)?\.tar\.gz(\.enc)?\z", RegexOptions.CultureInvariant)]
     private static partial Regex Rest();
+
+    /// <summary>The time in the name of an archive, a snapshot or a topology of any deployment.</summary>
+    public static DateTimeOffset? AnyTimeOf(string name) => DateTimeOffset.TryParseExact(
+        AnyTime().Match(name).Value, Time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+        ? time
+        : null;
+
+    [GeneratedRegex("[0-9]{8}T[0-9]{6}Z", RegexOptions.RightToLeft)]
+    private static partial Regex AnyTime();
 }

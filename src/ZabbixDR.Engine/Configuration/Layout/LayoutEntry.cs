@@ -9,7 +9,7 @@ internal sealed record LayoutEntry(string Path, string Shape)
 {
     public static LayoutEntry Of(ManifestEntry entry) => new(entry.Path, ShapeOf(entry));
 
-    public bool IsLink() => Shape.StartsWith("a link ", StringComparison.Ordinal);
+    public string? Target() => Shape.Split("a link to ", 2) is ["", var target] ? target : null;
 
     /// <summary>How a host differs from it; null if it does not.</summary>
     public string? DifferenceTo(ManifestEntry? found) =>

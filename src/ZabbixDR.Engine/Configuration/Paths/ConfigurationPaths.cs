@@ -26,6 +26,9 @@ public static class ConfigurationPaths
         Optional("/etc/pki/ca-trust/source/anchors", "certificate authorities (RHEL)"),
         Optional("/etc/apt", "package sources (Debian)"),
         Optional("/etc/yum.repos.d", "package sources (RHEL)"),
+        Optional("/etc/pki/rpm-gpg", "package sources (RHEL)"),
+        Optional("/etc/dnf", "version locks and modules (RHEL)"),
+        Optional("/etc/fapolicyd", "trusted programs (RHEL)"),
         Optional("/etc/sysctl.conf", "kernel settings"),
         Optional("/etc/sysctl.d", "kernel settings"),
         Optional("/etc/modules", "kernel modules (Debian)"),
@@ -57,6 +60,14 @@ public static class ConfigurationPaths
         Optional("/etc/systemd/system/*.automount", "mounts, such as the repository"),
     ];
 
+    private static readonly ConfigurationPath[] s_pollers =
+    [
+        Optional("/etc/odbc.ini", "ODBC, with passwords"),
+        Optional("/etc/odbcinst.ini", "ODBC drivers"),
+        Optional("/usr/share/snmp/mibs", "MIBs"),
+        Optional("/usr/local/share/snmp/mibs", "MIBs"),
+    ];
+
     private static readonly Dictionary<NodeRole, ConfigurationPath[]> s_byRole = new()
     {
         [NodeRole.ZabbixServer] =
@@ -64,16 +75,20 @@ public static class ConfigurationPaths
             Required("/etc/zabbix", "Zabbix, with its keys"),
             Optional("/usr/lib/zabbix/alertscripts", "alert scripts"),
             Optional("/usr/lib/zabbix/externalscripts", "scripts of external checks"),
+            .. s_pollers,
             .. Service("zabbix-server"),
         ],
         [NodeRole.Proxy] =
         [
             Required("/etc/zabbix", "Zabbix, with its keys"),
             Optional("/usr/lib/zabbix/externalscripts", "scripts of external checks"),
+            .. s_pollers,
             .. Service("zabbix-proxy"),
         ],
         [NodeRole.Frontend] =
         [
+            Optional("/usr/share/zabbix/modules", "frontend modules and widgets"),
+            Optional("/usr/share/zabbix/ui/modules", "frontend modules, from 7.2"),
             Optional("/etc/httpd", "web server (RHEL)"),
             Optional("/etc/apache2", "web server (Debian)"),
             Optional("/etc/nginx", "web server, with its keys"),

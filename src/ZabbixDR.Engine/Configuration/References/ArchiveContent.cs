@@ -31,6 +31,12 @@ internal sealed record ArchiveContent(IReadOnlyList<string> Roots, IReadOnlyList
         ConfigurationSource source, PathProbe probe, ReferenceSearch search, CancellationToken cancellation)
     {
         var references = await search.RunAsync(cancellation).ConfigureAwait(false);
+        if (references.Libraries.Contains("timescaledb") && source.FindLibraries is { } find)
+        {
+            var more = await find(source.Node, cancellation).ConfigureAwait(false);
+            references = references with { Libraries = [.. references.Libraries, .. more] };
+        }
+
         var (usage, tree) = (search.Usage, search.Usage.Inspector.Tree);
         var ways = probe.Found.Select(one => one.IsLink ? one.Path : AsOwner.FolderOf(one.Path))
             .Concat(source.Excluded.Select(AsOwner.FolderOf)).Distinct();

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Scripted;
 using ZabbixDR.Engine.Files;
@@ -20,12 +21,20 @@ public sealed class ArchiveStore(ConfigurationArchives archives, string director
 
     /// <inheritdoc/>
     public override string WhySpared =>
-        "it is the newest complete or usable archive there, or the newest one with the main files of a node";
+        "it is the newest complete or usable archive there, or the newest one with the main files of a node"
+        + (Repositories.Count > 0 ? ", or it fits a backup of that repository" : "");
+
+    private protected override IReadOnlyList<IRepositoryPlace> Repositories { get; } = archives.Repositories();
 
     /// <summary>Fetches a copy from a node, and returns its path on this machine. A restore needs it here.</summary>
     public Task<string> FetchAsync(
         string node, string path, IProgress<OperationProgress> progress, CancellationToken cancellation)
     {
+        if (Repository(node) is { } place)
+        {
+            return KeepAsync(place, path, cancellation);
+        }
+
         // A script's archives have the same name on every node, and do not say which node they are of.
         var folder = ScriptedName.TimeOf(path) is null ? directory : Path.Combine(directory, node);
         BackUpConfiguration.MakeDirectory(directory);
@@ -74,6 +83,72 @@ public sealed class ArchiveStore(ConfigurationArchives archives, string director
         INode node, string folder, bool verify, CancellationToken cancellation) =>
         BackupsOnNode.ListAsync(node, folder, archives.Names.OwnTimeOf, cancellation);
 
+    private protected override async Task<IReadOnlyList<DrConfigurationBackup>> ListInAsync(
+        IRepositoryPlace place, int valid, CancellationToken cancellation) =>
+    [
+        .. from file in await place.ListAsync(cancellation).ConfigureAwait(false)
+           let time = archives.Names.OwnTimeOf(file.Name)
+           where time is not null && ArchiveName.IsSealed(file.Name)
+           select BackupsOnNode.Unread(place.Name, file.Path, time.Value, file.Size),
+    ];
+
+    // The topology goes first, so that each archive that is listed has one.
+    private protected override async Task<string> PutAsync(
+        IRepositoryPlace place, string file, ChangePermit permit, CancellationToken cancellation)
+    {
+        var (key, name) = (archives.Key(cancellation)!, Path.GetFileName(file));
+        RequireNoKey(await archives.ReadManifestAsync(file, cancellation).ConfigureAwait(false), name);
+        var (topology, beside) = (TopologyCopy.Read(archives.Topology.Path, key), TopologyCopy.Beside(name));
+        using var encrypted = await SealedCopy
+            .MakeAsync(directory, key, stream => topology.WriteAsync(stream, beside, cancellation), cancellation)
+            .ConfigureAwait(false);
+        await place.PutAsync(beside, encrypted, permit, cancellation).ConfigureAwait(false);
+        using var archive = File.OpenRead(file);
+        return await place.PutAsync(name, archive, permit, cancellation).ConfigureAwait(false);
+    }
+
+    private protected override async Task<string> KeepAsync(
+        IRepositoryPlace place, string path, CancellationToken cancellation)
+    {
+        var key = archives.Key(cancellation)!;
+        using var copy = await place.OpenAsync(path, cancellation).ConfigureAwait(false);
+        return await SealedCopy.KeepAsync(copy, UnixPath.Name(path), directory, key, cancellation)
+            .ConfigureAwait(false);
+    }
+
+    // This also removes the older topologies whose archive never arrived.
+    private protected override async Task RemoveAsync(
+        IRepositoryPlace place, string path, ChangePermit permit, CancellationToken cancellation)
+    {
+        await place.RemoveAsync(path, permit, cancellation).ConfigureAwait(false);
+        var files = await place.ListAsync(cancellation).ConfigureAwait(false);
+        var alone = files.Where(file => TopologyCopy.IsNamed(file.Name))
+            .Where(file => ArchiveName.AnyTimeOf(file.Name) <= ArchiveName.AnyTimeOf(path))
+            .Where(file => files.All(other => other.Name != TopologyCopy.ArchiveOf(file.Name)));
+        foreach (var topology in alone)
+        {
+            await place.RemoveAsync(topology.Path, permit, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    // An archive has files of the management host if that is a node too, or through configuration.include.
+    private void RequireNoKey(ConfigurationManifest manifest, string name)
+    {
+        var topology = archives.Topology;
+        var key = topology.Configuration!.Key is { Source: SecretSource.File } file ? file.Name : null;
+        var sums = new[] { topology.Access.IdentityFile, key }.Where(File.Exists)
+            .Select(path => Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path!)))).ToList();
+        var found =
+            from node in manifest.Nodes
+            from entry in node.Entries
+            where sums.Contains(entry.Sha256, StringComparer.OrdinalIgnoreCase)
+            select $"{node.Name}:{entry.Path}";
+        if (string.Join(", ", found) is [_, ..] paths)
+        {
+            throw ConfigurationHasKey(name, paths);
+        }
+    }
+
     // For each node, the archive from which it would be restored stays.
     private protected override async Task<BackupRetention<DrConfigurationBackup>> RetentionAsync(
         IReadOnlyList<DrConfigurationBackup> kept, CancellationToken cancellation)
@@ -86,7 +161,10 @@ public sealed class ArchiveStore(ConfigurationArchives archives, string director
 
         var needed = choices.Select(choice => Path.GetFileName(choice.Path)).OfType<string>().ToHashSet();
         return new ConfigurationRetention(
-            needed, (backup, stop) => TestConfigurationBackup.RunAsync(archives, backup.Node, backup.Path, stop));
+            needed, (backup, stop) => TestConfigurationBackup.RunAsync(archives, backup.Node, backup.Path, stop))
+        {
+            Repository = Repository,
+        };
     }
 
     private protected override DrException WrongCopy(string node, string path, string expected, string found) =>
@@ -105,4 +183,12 @@ public sealed class ArchiveStore(ConfigurationArchives archives, string director
         $"Verifying the copy {path}",
         "its SHA-256 is not that of the archive",
         "Remove the copy. Check the memory and the storage of that node.");
+
+    /// <error>The archive contains the SSH key or configuration.key, so it is not copied into a repository.</error>
+    private static DrException ConfigurationHasKey(string name, string paths) => DrException.Of(
+        DrErrorKind.InvalidData,
+        null,
+        $"Copying {name} into the repository",
+        $"it contains the SSH key or configuration.key: {paths}",
+        "Add that path to configuration.exclude, connect again, and run Backup-DrConfiguration.");
 }

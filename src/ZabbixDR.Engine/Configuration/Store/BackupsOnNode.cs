@@ -35,18 +35,22 @@ internal static class BackupsOnNode
                let fields = line.Split(' ', 2)
                let time = timeOf(fields[^1])
                where time is not null
-               select new DrConfigurationBackup
-               {
-                   Node = node.Name,
-                   Path = $"{directory.TrimEnd('/')}/{fields[1]}",
-                   CreatedAt = time.Value,
-                   Size = long.Parse(fields[0], CultureInfo.InvariantCulture),
-                   IsEncrypted = ArchiveName.IsSealed(fields[1]),
-                   Status = DrConfigurationBackupStatus.Unread,
-                   Reason = "Test-DrConfigurationBackup opens it.",
-               },
+               let size = long.Parse(fields[0], CultureInfo.InvariantCulture)
+               select Unread(node.Name, $"{directory.TrimEnd('/')}/{fields[1]}", time.Value, size),
         ];
     }
+
+    /// <summary>A copy that is known only from a listing.</summary>
+    public static DrConfigurationBackup Unread(string place, string path, DateTimeOffset time, long size) => new()
+    {
+        Node = place,
+        Path = path,
+        CreatedAt = time,
+        Size = size,
+        IsEncrypted = ArchiveName.IsSealed(path),
+        Status = DrConfigurationBackupStatus.Unread,
+        Reason = "Test-DrConfigurationBackup opens it.",
+    };
 
     private static ObservingCommand Command(string directory) => new("sh", "-c", Script, "sh", directory)
     {

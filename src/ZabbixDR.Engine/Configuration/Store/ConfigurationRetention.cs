@@ -10,10 +10,21 @@ internal sealed class ConfigurationRetention(
     Func<DrConfigurationBackup, CancellationToken, Task<DrConfigurationBackup>> test)
     : BackupRetention<DrConfigurationBackup>
 {
+    private readonly HashSet<DrConfigurationBackup> _fitting = [];
+
+    /// <summary>The repository with a name; null for another place.</summary>
+    public Func<string?, IRepositoryPlace?> Repository { get; init; } = _ => null;
+
     // Stops at the first complete one, if there are enough by then.
     protected override async Task<List<DrConfigurationBackup>> FindUsableAsync(
         IEnumerable<DrConfigurationBackup> place, int count, CancellationToken cancellation)
     {
+        if (Repository(place.First().Node) is { } repository)
+        {
+            var times = await repository.ListBackupTimesAsync(cancellation).ConfigureAwait(false);
+            await KeepFittingAsync([.. place], times, cancellation).ConfigureAwait(false);
+        }
+
         var usable = new List<DrConfigurationBackup>();
         foreach (var backup in place)
         {
@@ -34,12 +45,29 @@ internal sealed class ConfigurationRetention(
 
     protected override IEnumerable<DrConfigurationBackup> Needed(
         IEnumerable<DrConfigurationBackup> place, List<DrConfigurationBackup> usable) =>
-        place.Where(backup => needed.Contains(Path.GetFileName(backup.Path))).Concat(usable.Where(IsComplete).Take(1));
+        place.Where(backup => needed.Contains(Path.GetFileName(backup.Path))).Concat(usable.Where(IsComplete).Take(1))
+            .Concat(place.Where(_fitting.Contains));
 
     protected override DrException NoneUsable(string? node, int selected) =>
         ConfigurationBackupNoneUsable(node, selected);
 
     protected override DrException NotKept(DrConfigurationBackup file) => ConfigurationBackupNotKept(file);
+
+    // A rebuild to a time takes the last archive before it. Each backup will be the oldest one some day, so each keeps
+    // its archive. The oldest also keeps a complete one. A backup from before all archives keeps the first.
+    private async Task KeepFittingAsync(
+        List<DrConfigurationBackup> place, IReadOnlyList<DateTimeOffset> backups, CancellationToken cancellation)
+    {
+        _fitting.UnionWith(backups.Select(time => place.Find(archive => archive.CreatedAt <= time) ?? place[^1]));
+        foreach (var archive in place.Where(archive => backups.Count > 0 && archive.CreatedAt <= backups.Min()))
+        {
+            if (IsComplete(await test(archive, cancellation).ConfigureAwait(false)))
+            {
+                _fitting.Add(archive);
+                return;
+            }
+        }
+    }
 
     private static bool IsComplete(DrConfigurationBackup backup) =>
         backup.Status == DrConfigurationBackupStatus.Complete;

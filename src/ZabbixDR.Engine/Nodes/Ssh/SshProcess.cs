@@ -11,6 +11,8 @@ internal sealed class SshProcess : INodeProcess
     // a stream many times slower. This is OpenSSH's default (channels.h, CHAN_SES_WINDOW_DEFAULT). SSH.NET renews it
     // when it is nearly used up. At a round trip of 40 ms, that allows 50 MB/s.
     private const uint Window = 2 * 1024 * 1024;
+    private const string Forced = "zabbixdr: forced command\n";
+
     private readonly SshCommand _command;
     private readonly ChannelOutput _output;
     private readonly ChannelOutput _error;
@@ -46,7 +48,11 @@ internal sealed class SshProcess : INodeProcess
 
     /// <summary>The text that the login shell printed before the command began.</summary>
     public string Preamble =>
-        string.Join('\n', new[] { _output.Preamble, _error.Preamble }.Where(text => text.Length > 0));
+        string.Join('\n', new[] { _output.Preamble, _error.Preamble }.Where(text => text.Length > 0))
+            .Replace(Forced, "", StringComparison.Ordinal);
+
+    /// <summary>Whether a forced command of sshd has started it.</summary>
+    public bool IsWrapped => _output.Preamble.Contains(Forced, StringComparison.Ordinal);
 
     /// <summary>A command whose channel is not open yet, and whose line follows.</summary>
     public static SshCommand Create(SshClient client)

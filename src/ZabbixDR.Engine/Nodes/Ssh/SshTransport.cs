@@ -18,6 +18,7 @@ internal sealed class SshTransport : INodeTransport
     // this.
     private static readonly TimeSpan s_loginLimit = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan s_admissionPause = TimeSpan.FromMilliseconds(100);
+    private readonly ForcedCommand _forced = new();
     private readonly Lazy<SshTarget> _target;
     private readonly ConditionalWeakTable<SshClient, SpareChannel> _spares = [];
     private readonly LoginPenalty _penalty = new();
@@ -121,7 +122,9 @@ internal sealed class SshTransport : INodeTransport
             try
             {
                 var process = await StartAsync(line, client, new(arguments), cancellation).ConfigureAwait(false);
-                return await WaitForBeginAsync(process, cancellation).ConfigureAwait(false);
+                await WaitForBeginAsync(process, cancellation).ConfigureAwait(false);
+                await _forced.RequireExitCodesAsync(process, arguments, this, cancellation).ConfigureAwait(false);
+                return process;
             }
             catch (SshOperationTimeoutException)
             {
@@ -152,7 +155,7 @@ internal sealed class SshTransport : INodeTransport
         }
     }
 
-    private SshTarget Target() => _target.Value;
+    internal SshTarget Target() => _target.Value;
 
     private async Task<ReconnectingSshClient> ReplaceTrialAsync(ReconnectingSshClient next)
     {

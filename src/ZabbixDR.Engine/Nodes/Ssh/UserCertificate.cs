@@ -40,7 +40,8 @@ internal sealed class UserCertificate : IPrivateKeySource
     // A certificate repeats the fields of its public key, without the name of the type (PROTOCOL.certkeys).
     private static byte[] FieldsOf(byte[] key) => key[(sizeof(int) + new SshReader(key).String().Length)..];
 
-    private sealed class Algorithm(HostAlgorithm key, byte[] certificate) : HostAlgorithm(key.Name + Suffix)
+    private sealed class Algorithm(HostAlgorithm key, byte[] certificate)
+        : HostAlgorithm(key.Name.Split('@')[0] + Suffix)
     {
         public override byte[] Data => certificate;
 

@@ -99,7 +99,7 @@ internal static class ConfigurationContent
         ];
     }
 
-    private static IEnumerable<ConfigurationEntry> OfRepository(
+    public static IEnumerable<ConfigurationEntry> OfRepository(
         RepositorySettings repository, Func<SecretReference, string, string> secret)
     {
         ConfigurationEntry? Option(string name, string? value, string key)

@@ -121,6 +121,11 @@ internal sealed class RecoverySpans
 
     private WalSegment? HoleAfter(TimelinePath way, long last, long newest)
     {
+        if (way.At(last + 1, _archive.SegmentSize) is var next && _archive.Damaged.Contains(next))
+        {
+            return next;
+        }
+
         for (var number = last + 2; number <= newest; number++)
         {
             if (_archive.Segments.ContainsKey(way.At(number, _archive.SegmentSize)))

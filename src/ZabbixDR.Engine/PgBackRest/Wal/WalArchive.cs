@@ -32,6 +32,17 @@ internal sealed partial record WalArchive
     /// <summary>The path to each timeline that has WAL, a history file or a backup set here.</summary>
     public IReadOnlyDictionary<int, TimelinePath> Ways { get; init; } = new Dictionary<int, TimelinePath>();
 
+    /// <summary>The stored segments that were found damaged. <see cref="Segments"/> does not have them.</summary>
+    public IReadOnlyList<WalSegment> Damaged { get; init; } = [];
+
+    public WalArchive Without(string damaged) => WalSegment.Parse(damaged, SegmentSize) is { } segment
+        ? this with
+        {
+            Segments = Segments.Where(one => one.Key != segment).ToDictionary(),
+            Damaged = [.. Damaged, segment],
+        }
+        : this;
+
     /// <summary>The archives in a listing of <c>archive/STANZA</c>.</summary>
     /// <param name="files">The files.</param>
     /// <param name="backups">The repository's backup sets, from which the size of a segment is known.</param>

@@ -64,15 +64,18 @@ internal sealed record CopyPlan(
     public StandaloneServer Server(DeploymentSession deployment)
     {
         var (commands, scratch) = (deployment.PgBackRest.RestoreOn(Unit.Place.Node), Unit.Scratch);
+
+        // A server that reads ahead asks for more WAL before it has replayed what it has. In a standby, that would look
+        // like a stall. Any copy would fail at a damaged segment after its target.
+        var postgres = deployment.Topology.Postgres!;
+        string[] prefetch = postgres.Version >= FirstWithPrefetch ? ["recovery_prefetch=off"] : [];
         if (!IsStandby)
         {
             var fetch = commands.FetchBeside(Path.Set.Repository, scratch.DataDirectory, scratch.LockDirectory);
-            return Unit.Server(deployment, [.. StandaloneSettings.ForDrill, "fsync=off", $"restore_command={fetch}"]);
+            return Unit.Server(
+                deployment, [.. StandaloneSettings.ForDrill, "fsync=off", $"restore_command={fetch}", .. prefetch]);
         }
 
-        // A server that reads ahead asks for more WAL before it has replayed what it has. That would look like a stall.
-        var postgres = deployment.Topology.Postgres!;
-        string[] prefetch = postgres.Version >= FirstWithPrefetch ? ["recovery_prefetch=off"] : [];
         var gate = commands.FetchThrough(
             ["sh", $"{scratch.Directory}/wal-gate.sh", scratch.Directory], Path.Set.Repository, scratch);
         string[] own = ["fsync=off", "wal_retrieve_retry_interval=30ms", $"restore_command={gate}", .. prefetch];

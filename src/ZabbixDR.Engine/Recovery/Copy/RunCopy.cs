@@ -95,7 +95,8 @@ internal sealed class RunCopy(DeploymentSession deployment, CopyRequest request,
 
         if (!_output.IsKept)
         {
-            var failure = Failed(_output.RestoreError ?? $"its unit has ended ({end.State}). {_output.LogTail}");
+            var failure = Failed(_output.RestoreError ?? _output.Log.Unreadable?.ToString()
+                ?? $"its unit has ended ({end.State}). {_output.LogTail}");
             throw plan.LeftOut.Files.Count > 0 ? failure.With("To leave no table out, add -FullCopy.") : failure;
         }
 

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
 
@@ -66,7 +67,7 @@ internal sealed record TemporaryCopy(
         while (true)
         {
             var run = new RunCopy(Deployment, Request, plan, operation);
-            var (read, failure) = await run.RunAsync(Reader, work, cancellation).ConfigureAwait(false);
+            var (read, failure) = await ReadAsync(run, plan, work, cancellation).ConfigureAwait(false);
             pending.RemoveRange(0, read);
             if (pending.Count == 0)
             {
@@ -81,7 +82,7 @@ internal sealed record TemporaryCopy(
             }
             else if (failure is not null)
             {
-                (failedStandbys, isStandby) = plan.IsStandby ? (failedStandbys + 1, false) : throw run.Failed(failure);
+                (failedStandbys, isStandby) = (failedStandbys + 1, false);
                 operation.Warn($"Another copy is made for {pending[0].Target}. As a standby: {failure}");
             }
 
@@ -103,6 +104,24 @@ internal sealed record TemporaryCopy(
         var place = await CopyPlace.FindAsync(Deployment, Request, path.Set, size.Needed, cancellation)
             .ConfigureAwait(false);
         return new CopyPlan(new CopyUnit(RunIdentity.NewId(Clock.Now), place), stops, isStandby, leftOut, size);
+    }
+
+    private async Task<(int Read, string? Failure)> ReadAsync(
+        RunCopy run, CopyPlan plan, Func<RecoveredCopy, Task> work, CancellationToken cancellation)
+    {
+        try
+        {
+            var result = await run.RunAsync(Reader, work, cancellation).ConfigureAwait(false);
+            return result.Failure is { } failure && !plan.IsStandby && !plan.LeftOut.MayExplain(failure)
+                ? throw run.Failed(failure)
+                : result;
+        }
+        catch (DrException failure) when (failure.Id == nameof(RunDrill.RestoreDrillFailed))
+        {
+            throw await RepositoryDamage
+                .ExplainCopyAsync(Deployment, plan.Path, plan.Stops[0].Target, failure, cancellation)
+                .ConfigureAwait(false);
+        }
     }
 
     private bool Continues(CopyStop previous, CopyStop next) =>

@@ -39,7 +39,11 @@ internal static class EtcdReturnPlan
         List<string> healthy = [.. voters.Select(voter => voter.Name)];
         if (members.FirstOrDefault(member => member.IsLearner || !healthy.Contains(member.Node ?? "")) is { } sick)
         {
-            throw EtcdRepairErrors.EtcdHasQuorum(healthy, sick);
+            var refusal = EtcdRepairErrors.EtcdHasQuorum(healthy, sick);
+            throw state.Nodes.Any(node => node.Name == sick.Node && node.DeadJumpHost is not null)
+                || sick.Node is { } name && IsHidden(state.Readings.Etcd.First(one => one.Name == name))
+                ? refusal.WithOnly("Its jump host does not answer, so it may be healthy. Follow Get-DrScenario.")
+                : refusal;
         }
 
         if (returning.Count == 0 || request.SurvivorOnly)
@@ -145,4 +149,7 @@ internal static class EtcdReturnPlan
             state.RequireOneEtcdCluster("Planning the return of etcd's members");
         }
     }
+
+    private static bool IsHidden(EtcdReading member) =>
+        member.Endpoint.Reason?.Contains("jump host", StringComparison.Ordinal) is true;
 }

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
@@ -27,6 +28,8 @@ public static class ClusterRestorePlan
 {
     private const string NotYet = "Its package may have started it. Patroni would create a new, empty database.";
     private const string IsRecovered = "Its data is recovered, and PostgreSQL was shut down cleanly.";
+    private const string AtDamage = ". If a WAL segment turns out to be damaged, also all from there on";
+    private const string Settings = "Patroni's settings";
     private const string NoUndo = "Cannot be undone: new writes are in the new timeline only.";
     private const string BuildsReplica = "Patroni copies the data from the new backup.";
     private const string PrimaryIsUp = "The primary is up. Zabbix does not need to wait for the backup.";
@@ -42,6 +45,11 @@ public static class ClusterRestorePlan
         if (request.Node is { } name && deployment.Nodes.With(NodeRole.Postgres).All(node => node.Name != name))
         {
             throw PointInTimeErrors.NotAServer(name);
+        }
+
+        if (request.Time is { } time && time > Clock.Now)
+        {
+            throw PointInTimeErrors.TargetInFuture(RecoveryTarget.To(time, exclusive: false));
         }
 
         if (request.Repository is { } number)
@@ -65,6 +73,9 @@ public static class ClusterRestorePlan
     public static Task<DrPlan> MakeAsync(
         DeploymentSession deployment, ClusterRestoreRequest request, CancellationToken cancellation) =>
         MakeAsync(deployment, request, RunIdentity.NewId(Clock.Now), cancellation);
+
+    /// <summary>The snapshot or the backup set from which a plan takes Patroni's dynamic configuration.</summary>
+    public static string SettingsOf(DrPlan plan) => plan.Observed.First(fact => fact.Name == Settings).Value;
 
     /// <summary>Makes the plan for a given run id.</summary>
     internal static async Task<DrPlan> MakeAsync(
@@ -95,15 +106,16 @@ public static class ClusterRestorePlan
         RebuildRules.RequireLost(state);
         var set = facts.Path.Set;
         state.With(state.Descriptions with { Set = set }).Drift.Require(RebuildAgreements.Database);
-        return new PlanDraft("Rebuild the whole deployment from backups", Steps(deployment, run, facts))
+        var time = facts.Goal.AsTime is null ? "" : $", as of {facts.Goal}";
+        return new PlanDraft($"Rebuild the whole deployment from backups{time}", Steps(deployment, run, facts))
         {
-            Loses = facts.Loss,
+            Loses = facts.Loss + (facts is { StopsAtGap: true, Path.Gap: null } ? AtDamage : ""),
             Observed =
             [
                 new("set", $"{set.Label} in repository {set.Repository}, of database {set.SystemIdentifier}"),
                 new("timeline", $"{facts.Path.Timeline}"),
                 new("recovered on", $"{facts.Target.Node.Name}, {facts.Target.DataDirectory}"),
-                new("Patroni's settings", $"from {facts.Settings?.Source ?? set.Label}"),
+                new(Settings, $"from {facts.Settings?.Source ?? set.Label}"),
                 .. RebuildNotices.For("etcd cluster", [.. LeftOfEtcd(facts)]),
             ],
         };
@@ -114,10 +126,10 @@ public static class ClusterRestorePlan
     {
         var (target, replicas, set) = (facts.Target, facts.Replicas, facts.Path.Set);
         var postgres = deployment.Topology.Postgres!;
-        var (latest, timeline) = (RecoveryTarget.Latest, facts.Path.Timeline);
-        var server = target.Standalone(deployment, set, target.DataDirectory);
+        var (goal, timeline) = (facts.Goal, facts.Path.Timeline);
+        var server = target.Standalone(deployment, set, target.DataDirectory).EndingBefore(facts.Path.Gap?.Hole);
         var restore = deployment.PgBackRest.RestoreOn(target.Node)
-            .RestoreSet(set, latest, timeline, target.DataDirectory);
+            .RestoreSet(set, goal, timeline, target.DataDirectory);
         var backupNode = RepositoryHost.Of(deployment, set.Repository) ?? target.Node;
         var cluster = string.Join(',', facts.Members.Select(member => member.InitialCluster));
         var etcd = facts.Members.Select(member => member.Node.Name).ToList();
@@ -135,9 +147,10 @@ public static class ClusterRestorePlan
                 .. facts.Members.Select(member => JoinMember.Found(member, cluster)),
                 .. facts.Replicas.Prepend(target).SelectMany(server => ClearData(server, facts, postgres.User)),
             ]),
+            TrustNewHostKeys.Plan(deployment, deployment.Nodes.All),
 
-            // 2. Create etcd's users. Meanwhile, restore PostgreSQL on one node, and recover it to the end of the
-            //    archive, without Patroni.
+            // 2. Create etcd's users. Meanwhile, restore PostgreSQL on one node, and recover it to the target,
+            //    without Patroni.
             .. PlanSteps.InParallel([
                 WaitForEtcd.Plan(etcd),
                 facts.Users is { } users ? CreateEtcdUsers.Plan(etcd[0], users) : null,
@@ -146,12 +159,17 @@ public static class ClusterRestorePlan
                         .With(facts.Move.Change, settings)
                     : null,
                 RestoreBackupSet.Plan(target, target.DataDirectory, postgres.User, restore, set),
-                RecoverToTarget.Plan(target, server, latest),
-                CheckRecoveredData.Plan(target, server, latest, set, postgres),
+                RecoverToTarget.Plan(target, server, goal) with
+                {
+                    Repository = set.Repository,
+                    StopsAtGap = facts.StopsAtGap,
+                },
+                CheckRecoveredData.Plan(target, server, goal, set, postgres),
                 SetServicePasswords.Plan(target.Node, server, servers, facts.Zabbix.Select(one => one.Node))
                     .WithoutChanges(),
                 AdvanceIds.Plan(target, server, primary: null),
                 StopStandaloneServer.Plan(target, server),
+                LinkWal.Plan(target, LayoutOf(target)),
                 ReplaceAddresses.InData(target.Node, target.DataDirectory, facts.Move, run),
             ]),
 
@@ -173,6 +191,7 @@ public static class ClusterRestorePlan
                 .. Start(node => replicas.Any(server => server.Node.Name == node.Name)),
                 .. replicas.Select(server => WaitForReplica.Plan(server.Node, target.Node, set.DatabaseSize)),
             ]),
+            .. replicas.SelectMany(server => LinkWal.OfStandby(server, LayoutOf(server), target.Node)),
             .. PlanSteps.InParallel([
                 facts.Zabbix.Count == 0 ? null : WaitForZabbix.Plan(),
 
@@ -186,6 +205,9 @@ public static class ClusterRestorePlan
             CommitTestMessage.Plan(servers, postgres, run),
         ];
         return [.. steps.OfType<DrPlanStep>()];
+
+        IEnumerable<LayoutEntry> LayoutOf(ServerToRecover server) =>
+            facts.Layouts.Where(host => host.Node.Name == server.Node.Name).SelectMany(host => host.Layout);
 
         // The unit of a pooler may require that of Patroni.
         IEnumerable<DrPlanStep?> Start(Func<INode, bool> isNow) => facts.Services.Where(host => isNow(host.Node))

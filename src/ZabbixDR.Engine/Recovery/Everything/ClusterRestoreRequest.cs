@@ -4,6 +4,8 @@ using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
+using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;
@@ -22,7 +24,16 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
     /// <summary>The repository's number; null for the one that reaches furthest.</summary>
     public int? Repository { get; init; }
 
-    /// <summary>Whether what was archived after a missing WAL segment may be lost.</summary>
+    /// <summary>The time to recover to; null for the end of the archive.</summary>
+    public DateTimeOffset? Time { get; init; }
+
+    /// <summary>The label of the backup set; null for the last one before the target.</summary>
+    public string? Set { get; init; }
+
+    /// <summary>The configuration archive, if the operator has named it.</summary>
+    public string? ArchivePath { get; init; }
+
+    /// <summary>Whether what was archived after a missing or damaged WAL segment may be lost.</summary>
     public bool StopAtWalGap { get; init; }
 
     /// <summary>Whether a rule of pg_hba for the network of an old address gets a copy for the new one.</summary>
@@ -72,5 +83,49 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
         var members = history.Plan.Steps.OfType<JoinMember>().ToList();
         return members.Count(history.IsDropped) * 2 < members.Count
             && !history.Plan.Steps.Any(step => step is RestoreBackupSet or TakeFullBackup && history.IsDropped(step));
+    }
+
+    internal RecoverySearch Search(string node) =>
+        new(Time is { } time ? RecoveryTarget.To(time, false) : RecoveryTarget.Latest, Set, Repository, Timeline)
+        {
+            NewHost = node,
+            StopsAtGap = StopAtWalGap,
+            GapRemedy = "To recover to the state before the gap and lose the rest: "
+                + $"{(this with { StopAtWalGap = true }).CommandLine()}.",
+        };
+
+    internal string CommandLine() => NewAttempt.Line(
+        "Restore-DrCluster",
+        (nameof(Node), Node),
+        ("TargetTime", Time is { } time ? RecoveryTarget.To(time, false).Value : null),
+        ("TargetTimeline", Timeline),
+        ("BackupSet", Set),
+        (nameof(Repository), Repository),
+        (nameof(ArchivePath), ArchivePath),
+        (nameof(AdmitNewAddress), AdmitNewAddress),
+        (nameof(StopAtWalGap), StopAtWalGap));
+
+    internal override async Task<(DrException Failure, NewAttempt? Instead)> ExplainAsync(
+        DeploymentSession deployment, DrPlan plan, DrException failure, CancellationToken cancellation)
+    {
+        // The plan knew only when the last segment was archived, and not its last commit.
+        if (Time is not null && failure.CameBack.Contains("ended before configured recovery", StringComparison.Ordinal))
+        {
+            var again = new NewAttempt(CommandLine(), null, UndoesFirst: false);
+            return (failure.WithOnly("The WAL ends before the target. A new plan reads where."), again);
+        }
+
+        var restore = plan.Step<RestoreBackupSet>();
+        var damage = await restore.FindDamageAsync(deployment, Search(restore.Node!), failure, cancellation)
+            .ConfigureAwait(false);
+        var next = damage switch
+        {
+            { Other: { } set } => this with { Set = set.Label, Repository = set.Repository },
+            { Gap: { } gap } => this with { Set = gap.Sets.Contains(Set) ? Set : null, StopAtWalGap = true },
+            _ => null,
+        };
+        return (
+            damage is null ? failure : failure.WithOnly(damage.Finding),
+            next is null ? null : new(next.CommandLine(), damage!.Loses, UndoesFirst: false));
     }
 }

@@ -26,6 +26,12 @@ internal sealed record ClusterToRestore(
     IReadOnlyList<ServerToRecover> Replicas,
     IReadOnlyList<MemberToRejoin> Members)
 {
+    /// <summary>The target that PostgreSQL gets.</summary>
+    public RecoveryTarget Goal { get; init; } = RecoveryTarget.Latest;
+
+    /// <summary>Whether the recovery may end at a damaged segment that the plan could not read.</summary>
+    public bool StopsAtGap { get => field && Goal.Kind == RecoveryTargetKind.Latest; init; }
+
     /// <summary>All services to rebuild.</summary>
     public IReadOnlyList<(INode Node, string Unit)> Units { get; init; } = [];
 
@@ -72,13 +78,15 @@ internal sealed record ClusterToRestore(
             ServerToRecover.ReadPathsAsync(deployment, node, state.Server(node.Name).Postgres, run, cancellation)))
             .ConfigureAwait(false);
         var target = servers.First(server => request.Node is null || server.Node.Name == request.Node);
-        var (path, loss) = await FindPathAsync(deployment, request, cancellation).ConfigureAwait(false);
+        var search = request.Search(target.Node.Name);
+        var (path, loss) = await FindPathAsync(deployment, search, cancellation).ConfigureAwait(false);
         var room = RoomToRecover.Of(path.Set);
         var hasData = await Task.WhenAll(servers.Select(server => server.RequireFillableAsync(room, cancellation)))
             .ConfigureAwait(false);
         var members = await Task.WhenAll(hosts.Where(host => host.Node.Definition.Roles.Contains(NodeRole.Etcd))
             .Select(host => ReadMemberAsync(host, run, cancellation))).ConfigureAwait(false);
-        var snapshot = await LastSnapshot.FindAsync(deployment, path.Set, cancellation).ConfigureAwait(false);
+        var snapshot = await LastSnapshot.FindAsync(deployment, path.Set, request.Time, cancellation)
+            .ConfigureAwait(false);
         var users = await EtcdUsersToCreate.FindAsync(deployment, target.Node, cancellation).ConfigureAwait(false);
         return new ClusterToRestore(path, loss, target, [.. servers.Where(server => server != target)], members)
         {
@@ -95,6 +103,11 @@ internal sealed record ClusterToRestore(
             Layouts = [.. hosts.Select(host => (host.Node, host.Layout.Expected))],
             Move = hosts.First(host => host.Node.Name == target.Node.Name).Move,
             Snapshot = snapshot,
+            Goal = path.Gap is null ? search.Target : RecoveryTarget.Latest,
+
+            // Another repository may have the segment whole. The run's error tells.
+            StopsAtGap = request.StopAtWalGap
+                && (request.Repository is not null || deployment.Topology.PgBackRest!.Repositories.Count() == 1),
         };
     }
 
@@ -105,13 +118,8 @@ internal sealed record ClusterToRestore(
     ];
 
     private static async Task<(RecoveryPath Path, string Loss)> FindPathAsync(
-        DeploymentSession deployment, ClusterRestoreRequest request, CancellationToken cancellation)
+        DeploymentSession deployment, RecoverySearch search, CancellationToken cancellation)
     {
-        var search = new RecoverySearch(RecoveryTarget.Latest, null, request.Repository, request.Timeline)
-        {
-            StopsAtGap = request.StopAtWalGap,
-            GapRemedy = "To recover to the state before the gap and lose the rest: Restore-DrCluster -StopAtWalGap.",
-        };
         try
         {
             var (path, loss) = await FindRecoveryPath.RunAsync(deployment, search, isArchiving: false, cancellation)

@@ -16,7 +16,7 @@ internal sealed record LastSnapshot(DateTimeOffset CreatedAt, EtcdSnapshotCheck 
     /// <summary>Finds it; null if there is none. Files that cannot be read are passed over.</summary>
     /// <exception cref="DrException">The directory of the snapshots exists, and cannot be listed.</exception>
     public static async Task<LastSnapshot?> FindAsync(
-        DeploymentSession deployment, PgBackRestBackup set, CancellationToken cancellation)
+        DeploymentSession deployment, PgBackRestBackup set, DateTimeOffset? before, CancellationToken cancellation)
     {
         if (deployment.Topology.Etcd?.SnapshotDirectory is not { } directory || !Directory.Exists(directory))
         {
@@ -25,7 +25,7 @@ internal sealed record LastSnapshot(DateTimeOffset CreatedAt, EtcdSnapshotCheck 
 
         var folder = DcsKeys.Folder(deployment.Patroni.Settings);
         var members = deployment.Nodes.With(NodeRole.Etcd).Select(node => node.Name).ToList();
-        foreach (var file in SnapshotsHere.List(directory, members))
+        foreach (var file in SnapshotsHere.List(directory, members).Where(file => !(file.CreatedAt > before)))
         {
             var (content, _) = await DrException.TryAsync(() => SnapshotFile.CheckAsync(file.Path, cancellation))
                 .ConfigureAwait(false);

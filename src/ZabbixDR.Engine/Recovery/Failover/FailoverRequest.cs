@@ -40,7 +40,7 @@ public sealed record FailoverRequest(string To, IReadOnlyCollection<string> Fenc
         return observed with
         {
             Lost = promote is { HasEveryCommit: true } ? TimeSpan.Zero : observed.Lost,
-            ZabbixOutage = RunFigures.Between(times.Promotion - observed.Outage, times.EndOf(zabbix)),
+            ZabbixOutage = RunFigures.Between(times.Promotion - observed.Outage, times.ServingAt(zabbix)),
             RecoveryTime = times.WorkUntil(zabbix ?? promote),
         };
     }

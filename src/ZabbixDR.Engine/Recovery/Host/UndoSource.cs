@@ -14,10 +14,11 @@ internal sealed record UndoSource(ZabbixWriter Writer, UndoOptions Options, Reco
         ZabbixWriter writer, UndoOptions options, IReadOnlyList<ChangeTarget> targets,
         IProgress<OperationProgress>? progress, CancellationToken cancellation)
     {
+        var (set, repository) = (options.Copy.Set, options.Copy.Repository);
         var reads = new SharedReads();
         await using var ending = reads.ConfigureAwait(false);
         var windows = await reads.Start(() => ReadRecoveryWindows.RunAsync(
-            writer.Deployment, null, ReadRepositories.DefaultTimeLimit, cancellation)).ConfigureAwait(false);
+            writer.Deployment, repository, set, ReadRepositories.DefaultTimeLimit, cancellation)).ConfigureAwait(false);
         var paths = new List<RecoveryPath>();
         foreach (var one in targets)
         {
@@ -25,7 +26,7 @@ internal sealed record UndoSource(ZabbixWriter Writer, UndoOptions Options, Reco
 
             // A timeline that the cluster has left may have a transaction with this number too.
             var target = RecoveryTarget.ToTransaction(one.Xid, exclusive: true);
-            var search = new RecoverySearch(target, null, null, one.Timeline ?? writer.Timeline)
+            var search = new RecoverySearch(target, set, repository, one.Timeline ?? writer.Timeline)
             {
                 Near = one.Time,
                 Commit = one.Commit,

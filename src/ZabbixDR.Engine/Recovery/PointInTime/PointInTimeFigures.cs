@@ -92,7 +92,7 @@ internal sealed class PointInTimeFigures(PointInTimeRequest request, RunHistory 
 
             // A database that nobody wrote to was not down before the run stopped it.
             Outage = RunFigures.Between(last < stopping ? stopping : last, Writable),
-            ZabbixOutage = RunFigures.Between(stopping, _times.EndOf(Plan.First<WaitForZabbix>())),
+            ZabbixOutage = RunFigures.Between(stopping, _times.ServingAt(Plan.First<WaitForZabbix>())),
             RecoveryTime = recoveryTime,
         };
     }

@@ -107,7 +107,11 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
     /// <summary>Replays WAL up to the target. PostgreSQL runs without Patroni and archiving.</summary>
     public IEnumerable<DrPlanStep?> Recover() =>
     [
-        RecoverToTarget.Plan(Target, _copy, Request.Target),
+        RecoverToTarget.Plan(Target, _copy, Request.Target) with
+        {
+            Repository = Set.Repository,
+            StopsAtGap = Request.StopAtWalGap && Request.Target.Kind == RecoveryTargetKind.Latest,
+        },
         CheckRecoveredData.Plan(Target, _copy, Request.Target, Set, Postgres),
     ];
 
@@ -269,7 +273,8 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
         // Without a target, it recovers to the end of the archive.
         var pause = request.Target.Kind == RecoveryTargetKind.Latest ? [] : StandaloneSettings.Pausing;
         var beside = recovery.StopsFirst ? [] : StandaloneSettings.Beside;
-        var server = target.Standalone(deployment, set, data, !recovery.StopsFirst, [.. pause, .. beside]);
+        var server = target.Standalone(deployment, set, data, !recovery.StopsFirst, [.. pause, .. beside])
+            .EndingBefore(recovery.Path.Gap?.Hole);
         return server with { IsBackground = !recovery.StopsFirst, Leaves = recovery.Leaves };
     }
 }

@@ -86,6 +86,7 @@ public static class PointInTimePlan
     {
         var recovery = PointInTimeRecovery.Of(state, facts, request);
         var along = request.Timeline is { } timeline ? $" on timeline {timeline}" : "";
+        along += facts.Path.Gap is null ? "" : ", as far as the WAL is whole";
         return new PlanDraft($"Recover PostgreSQL to {request.Target}{along}", [.. Steps(deployment, recovery)])
         {
             Loses = request.KeepHistory && facts.Loss.Since is not null
@@ -179,6 +180,7 @@ public static class PointInTimePlan
             new("timeline", recovery.Path.Timeline.ToString(CultureInfo.InvariantCulture)),
             .. recovery.Servers.Select(server => new DrObservation($"{server.Node.Name} PostgreSQL", server.Found)),
             .. recovery.Off.Select(node => new DrObservation(node.Name, "fenced by the operator; left out")),
+            .. recovery.Path.Gap is { Hole: { } hole } ? new DrObservation[] { new("WAL gap", hole) } : [],
             new("recovered on", $"{target.Node.Name}, {target.DataDirectory}"),
             new("Patroni's configuration", $"{configuration.Source}, SHA-256 {configuration.Digest}"),
         ];

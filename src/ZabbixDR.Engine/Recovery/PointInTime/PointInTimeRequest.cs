@@ -1,8 +1,10 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.PointInTime.Examination;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;
@@ -46,7 +48,10 @@ public sealed record PointInTimeRequest(
     /// <summary>Patterns of the items whose history is not carried, as /HOST/KEY.</summary>
     public IReadOnlyList<string> ExcludedItems { get; init; } = [];
 
-    internal RecoverySearch Search => new(Target, Set, Repository, Timeline);
+    internal RecoverySearch Search => new(Target, Set, Repository, Timeline) { StopsAtGap = StopAtWalGap };
+
+    /// <summary>Whether the recovery may end at a missing or damaged WAL segment before its target.</summary>
+    public bool StopAtWalGap { get; init; }
 
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
@@ -119,4 +124,46 @@ public sealed record PointInTimeRequest(
             ? $"To get the data from before the recovery back: Restore-PgPointInTime -Latest -TargetTimeline {left}"
             : "To get the data from before the recovery back, find the timeline that it left with "
                 + "Get-PgRecoveryWindow. Give that to Restore-PgPointInTime -Latest, as -TargetTimeline.";
+
+    internal override async Task<(DrException Failure, NewAttempt? Instead)> ExplainAsync(
+        DeploymentSession deployment, DrPlan plan, DrException failure, CancellationToken cancellation)
+    {
+        var restore = plan.Step<RestoreBackupSet>();
+        var damage = await restore.FindDamageAsync(deployment, Search, failure, cancellation)
+            .ConfigureAwait(false);
+        var next = damage switch
+        {
+            { Other: { } set } => this with { Set = set.Label, Repository = set.Repository },
+            { Gap.UpperEdgeLsn: { } last } when Target.Kind is RecoveryTargetKind.Xid or RecoveryTargetKind.Name =>
+                this with { Target = RecoveryTarget.To(last, exclusive: false) },
+            { Gap: { } gap } when !StopAtWalGap && Target is { AsTime: not null } or { AsLsn: not null }
+                or { Kind: RecoveryTargetKind.Latest } =>
+                this with { Set = gap.Sets.Contains(Set) ? Set : null, StopAtWalGap = true },
+            _ => null,
+        };
+
+        // An undo waits for the old data to take writes.
+        var canServe = !InPlace && plan.Steps.OfType<VerifyPrimaryUnchanged>().Any(step => step.Wrote);
+        return (
+            damage is null ? failure : failure.WithOnly(damage.Finding),
+            next is null ? null : new(next.CommandLine(), damage!.Loses, canServe));
+    }
+
+    private string CommandLine() => NewAttempt.Line(
+        "Restore-PgPointInTime",
+        Target.Value is null ? ($"{Target.Kind}", true) : ($"Target{Target.Kind}", Target.Value),
+        ("Exclusive", Target.IsExclusive),
+        ("TargetTimeline", Timeline),
+        ("BackupSet", Set),
+        (nameof(Repository), Repository),
+        (nameof(Node), Node),
+        (nameof(Fenced), Fenced),
+        (nameof(StopFirst), StopFirst),
+        (nameof(InPlace), InPlace),
+        (nameof(HoldAlerts), HoldAlerts),
+        (nameof(SuspendRetention), SuspendRetention),
+        (nameof(LeaveZabbixStopped), LeaveZabbixStopped),
+        (nameof(KeepHistory), KeepHistory),
+        ("ExcludeItem", ExcludedItems),
+        (nameof(StopAtWalGap), StopAtWalGap));
 }

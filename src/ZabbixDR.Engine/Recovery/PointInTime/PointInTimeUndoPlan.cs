@@ -69,7 +69,10 @@ internal static class PointInTimeUndoPlan
         var progress = $"{history.Done} of {undone.Plan.Steps.Count} steps done";
         return PlanDraft.Undoing(undone.Plan, steps) with
         {
-            Loses = leader.Loses,
+            Loses = facts.Unread is null
+                ? leader.Loses
+                : $"{leader.Loses ?? "the recovered copy"}. The old data does not start if the archive has a newer "
+                    + $"timeline, and that could not be checked: {facts.Unread}",
             Observed =
             [
                 new("run", $"{history.Id}, {history.Status}, {progress}"),
@@ -168,18 +171,19 @@ internal static class PointInTimeUndoPlan
         var leader = UndoLeader.Choose(undone, found)?.Name;
         var control = found.Servers.FirstOrDefault(server => server.Name == leader)?.Control.Value;
 
-        // If no repository can be read, the server finds no timeline there either.
+        // A dead repository must not block the undo, so the question names it.
         var limit = ReadRepositories.DefaultTimeLimit;
         var reading = () => ReadRepositories.RunAsync(deployment, null, limit, cancellation);
-        var (read, _) = await DrException.TryAsync(reading).ConfigureAwait(false);
+        var (read, failure) = await DrException.TryAsync(reading).ConfigureAwait(false);
+        var late = (read?.Failures ?? [failure!]).FirstOrDefault(one => one.IsUnanswered)?.Finding;
         var stanza = deployment.Topology.PgBackRest!.Stanza;
         if (read is null || control is not { End: var (timeline, _) })
         {
-            return new UndoFacts(old, 0, []);
+            return new UndoFacts(old, 0, []) { Unread = late };
         }
 
         var newer = NewerTimeline.Above(read.Repositories, stanza, read.Cluster.SystemIdentifier, timeline);
-        return new UndoFacts(old, timeline, newer);
+        return new UndoFacts(old, timeline, newer) { Unread = late };
     }
 
     /// <summary>Whether a fence is Patroni's. A node may have a Zabbix server too.</summary>

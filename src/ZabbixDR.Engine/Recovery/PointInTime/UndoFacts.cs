@@ -7,4 +7,8 @@ namespace ZabbixDR.Engine.Recovery.PointInTime;
 /// <param name="Old">Where the old data is.</param>
 /// <param name="Timeline">The old data's timeline; 0 if it was not compared with the archive.</param>
 /// <param name="Newer">The archived timelines above it.</param>
-internal sealed record UndoFacts(OldData Old, int Timeline, IReadOnlyList<NewerTimeline> Newer);
+internal sealed record UndoFacts(OldData Old, int Timeline, IReadOnlyList<NewerTimeline> Newer)
+{
+    /// <summary>Why a repository did not answer; null if all did.</summary>
+    public string? Unread { get; init; }
+}

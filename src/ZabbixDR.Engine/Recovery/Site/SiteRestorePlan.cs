@@ -139,6 +139,7 @@ public static class SiteRestorePlan
             //    If the hosts have new addresses, the survivors learn them first.
             .. site.Move.Edit(deployment.Topology, site.Primary, run),
             .. PlanSteps.InParallel(hosts.SelectMany(host => Rebuild(deployment, run, host))),
+            TrustNewHostKeys.Plan(deployment, hosts.Select(host => host.Node)),
 
             // 4. Replace the lost members of etcd: first remove them, then add the new ones one after the other.
             .. site.LostMembers.Select(member => RemoveLostMember.Plan(member, site.Voters)),
@@ -147,6 +148,7 @@ public static class SiteRestorePlan
             // 5. Wait until all of them work, and start them at each boot from now on.
             .. PlanSteps.InParallel(
                 servers.Select(server => WaitForReplica.Plan(server.Node, site.Primary!, site.DatabaseSize))),
+            .. servers.SelectMany(host => LinkWal.OfStandby(host.Server!, host.Layout, site.Primary!)),
             .. PlanSteps.InParallel([
                 .. servers.SelectMany(host => EditData(host, site.Primary!, run)),
                 servers.Count > 0 && site.IsSynchronous ? WaitForSyncStandby.Plan() : null,

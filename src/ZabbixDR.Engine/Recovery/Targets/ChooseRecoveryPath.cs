@@ -201,8 +201,21 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         }
 
         var elsewhere = search.Timeline is null ? Others.Where(Covers).ToList() : [];
+        var before = _followed.Where(window => window.UpperEdge <= search.Target.AsTime
+            || window.UpperEdgeLsn < search.Target.AsLsn).MaxBy(window => window.ToLsn);
+        if (elsewhere.Count == 0 && before?.Hole is not null && search.StopsAtGap)
+        {
+            return BeforeGap(before);
+        }
+
+        var remedy = before switch
+        {
+            { Hole: not null } => search.GapRemedy,
+            not null when search.NewHost is not null => "Leave -TargetTime out: all that is archived is earlier.",
+            _ => null,
+        };
         return elsewhere.Count == 0
-            ? Refused(WhyNot())
+            ? Refused(WhyNot(), remedy)
             : Ambiguous($"{WhyNot()}; another timeline reaches it: {Names(elsewhere)}", OtherTimeline);
     }
 
@@ -220,7 +233,8 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
     {
         if (search.Target.AsTime is { } time)
         {
-            return window.From <= time && time < window.UpperEdge && window.UpperEdgeIs == PgWindowEdge.Exact;
+            return window.From <= time && time < window.UpperEdge
+                && (window.UpperEdgeIs == PgWindowEdge.Exact || search.NewHost is not null);
         }
 
         return search.Target.AsLsn is { } lsn && window.FromLsn <= lsn && lsn <= window.UpperEdgeLsn;
@@ -275,9 +289,19 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
             return Reached(window, $"{newest}, and no WAL after it is missing", archiving is not null);
         }
 
-        return search.StopsAtGap
-            ? Reached(window, $"{newest}, and its WAL ends before {window.Hole}", needsMoreWal: false)
-            : EndsAtHole(window);
+        return search.StopsAtGap ? BeforeGap(window) : EndsAtHole(window);
+    }
+
+    // With a target, the recovery can run beside the service. A rebuild has no service.
+    private RecoveryVerdict BeforeGap(PgRecoveryWindow window)
+    {
+        var set = SetsOf(window).Last();
+        var why = $"{set.Label} is the newest usable backup set, and its WAL ends before {window.Hole}";
+        return RecoveryVerdict.Reached(new RecoveryPath(set, window.Timeline, why, NeedsMoreWal: false)
+        {
+            Gap = window,
+            LastCommit = search.NewHost is null ? window.UpperEdgeLsn : null,
+        });
     }
 
     private RecoveryVerdict EndsAtHole(PgRecoveryWindow window)
@@ -292,7 +316,7 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
             ? $"To recover to the state before the gap and lose the rest, use -TargetLsn {last}. "
             : "";
         return Refused(
-            $"the WAL segment {window.Hole} is missing in repository {window.Repository}: "
+            $"{windows.Read.DescribeGap(window.Hole!)} in repository {window.Repository}: "
                 + "the recovery would end at this WAL gap and lose what was committed after "
                 + $"{Text(window.UpperEdge)}{sinceThen}",
             search.GapRemedy ?? $"{backUp}{accept}Test-PgBackRestRepository shows details.");
@@ -356,7 +380,8 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         var before = _followed.Where(window => window.UpperEdge <= time).MaxBy(window => window.UpperEdge);
         var after = _followed.Where(window => time < window.From).MinBy(window => window.From);
         var end = before is null ? "an unknown time" : Text(before.UpperEdge);
-        var hole = before?.Hole is { } segment ? $" ({segment} is missing)" : "";
+        var hole = before?.Hole is not { } segment ? ""
+            : windows.Read.Unreadable is [] ? $" ({segment} is missing)" : $", and {windows.Read.DescribeGap(segment)}";
         return after is null
             ? $"the last commit in the archived WAL is at {end}{hole}; PostgreSQL stops only at a commit that is "
                 + "later than its target, so the recovery would end without reaching it"

@@ -13,16 +13,66 @@ internal static class FindRecoveryPath
     public static async Task<(RecoveryPath Path, RecoveryLoss Loss)> RunAsync(
         DeploymentSession deployment, RecoverySearch search, bool isArchiving, CancellationToken cancellation)
     {
-        var read = await ReadRecoveryWindows
-            .RunAsync(deployment, search.Repository, search.Set, ReadRepositories.DefaultTimeLimit, cancellation)
+        var listing = await ListAsync(deployment, search, cancellation).ConfigureAwait(false);
+        var (read, path) = await ChooseAsync(deployment, search, listing, isArchiving, cancellation)
             .ConfigureAwait(false);
-        var path = await RecoveryJudge.RequireAsync(deployment, search, read, isArchiving, cancellation)
-            .ConfigureAwait(false);
-        var loss = await RecoveryJudge.LossAsync(deployment, search, read, path, cancellation).ConfigureAwait(false);
+        var loss = (path.Gap, search) switch
+        {
+            ({ } gap, _) => new(LossAt(gap, read), gap.UpperEdge),
+            (_, { NewHost: not null, Target.AsTime: { } time }) => new($"what was committed after {Text(time)}", time),
+            _ => await RecoveryJudge.LossAsync(deployment, search, read, path, cancellation).ConfigureAwait(false),
+        };
         var unread = read.Failures.Select(failure => failure.Finding).ToList();
         var more = $"A repository that could not be read may have more: {string.Join("; ", unread)}";
         return search.Target.Kind == RecoveryTargetKind.Latest && unread.Count > 0
             ? (path, loss with { Text = $"{loss.Text}. {more}" })
             : (path, loss);
     }
+
+    public static async Task<RepositoriesRead> ListAsync(
+        DeploymentSession deployment, RecoverySearch search, CancellationToken cancellation)
+    {
+        var read = await ReadRepositories
+            .RunAsync(deployment, search.Repository, ReadRepositories.DefaultTimeLimit, cancellation)
+            .ConfigureAwait(false);
+
+        // After a first attempt, that host has a data directory, and can read the WAL.
+        return search.NewHost is { } host ? read with { Node = deployment.Nodes.Get(host) } : read;
+    }
+
+    // The operator should know where a recovery stops before agreeing to it. So its WAL is read first.
+    private static async Task<(RecoveryWindows, RecoveryPath)> ChooseAsync(
+        DeploymentSession deployment,
+        RecoverySearch search,
+        RepositoriesRead listing,
+        bool isArchiving,
+        CancellationToken cancellation)
+    {
+        while (true)
+        {
+            var read = await ReadRecoveryWindows.ComputeAsync(deployment, listing, [], search.Set, cancellation)
+                .ConfigureAwait(false);
+            var path = await RecoveryJudge.RequireAsync(deployment, search, read, isArchiving, cancellation)
+                .ConfigureAwait(false);
+            var span = read.SpansOf(path.Set)
+                .Where(one => one.Window.Timeline == path.Timeline)
+                .FirstOrDefault(one => one.Window.Sets.Contains(path.Set.Label));
+            var unreadable = search.StopsAtGap && span is not null
+                ? await new VerifySegments(deployment, listing.Node!, path.Set.Repository)
+                    .FindFirstAsync(span.Archive, VerifySegments.Of(span, path, search.Target), cancellation)
+                    .ConfigureAwait(false)
+                : null;
+            if (unreadable is not { IsDamaged: true })
+            {
+                return (read, path);
+            }
+
+            listing = read.Read.Without(path.Set.Repository, unreadable);
+        }
+    }
+
+    private static string LossAt(PgRecoveryWindow gap, RecoveryWindows read) =>
+        $"what was committed after {Text(gap.UpperEdge)}: {read.Read.DescribeGap(gap.Hole!)}";
+
+    private static string Text(DateTimeOffset time) => TargetTime.Text(time);
 }

@@ -63,7 +63,8 @@ public static class ReadRecoveryWindows
         return await ComputeAsync(deployment, read, configured, null, cancellation).ConfigureAwait(false);
     }
 
-    private static async Task<RecoveryWindows> ComputeAsync(
+    /// <summary>Computes the windows of a listing. A damaged segment at an upper edge counts as a gap.</summary>
+    internal static async Task<RecoveryWindows> ComputeAsync(
         DeploymentSession deployment,
         RepositoriesRead read,
         Dictionary<int, Retention> configured,
@@ -73,10 +74,18 @@ public static class ReadRecoveryWindows
         var stated = deployment.Topology.PgBackRest!.Repositories.ToDictionary(one => one.Number, Retention.Of);
         Retention RetentionOf(int number) =>
             configured.GetValueOrDefault(number) ?? stated.GetValueOrDefault(number) ?? new(null, null, null);
-        var windows = await new FindRecoveryWindows(read, RetentionOf, set)
-            .RunAsync((content, archive, span) => EdgeAsync(deployment, read, content, archive, span, cancellation))
-            .ConfigureAwait(false);
-        return windows with { PostgresVersion = deployment.Topology.Postgres?.Version };
+        var known = read;
+        var windows = await new FindRecoveryWindows(read, RetentionOf, set).RunAsync(ReadAsync).ConfigureAwait(false);
+        return known.Unreadable.Count > read.Unreadable.Count && known.Unreadable.Count <= MostSegmentsRead
+            ? await ComputeAsync(deployment, known, configured, set, cancellation).ConfigureAwait(false)
+            : windows with { PostgresVersion = deployment.Topology.Postgres?.Version };
+
+        async Task<WindowEdge> ReadAsync(RepositoryContent content, WalArchive archive, RecoverySpan span)
+        {
+            var edge = await EdgeAsync(deployment, read, content, archive, span, cancellation).ConfigureAwait(false);
+            known = edge.Unreadable is { IsDamaged: true } segment ? known.Without(content.Repository, segment) : known;
+            return edge;
+        }
     }
 
     /// <summary>Searches an archived segment.</summary>
@@ -120,7 +129,10 @@ public static class ReadRecoveryWindows
             }
             catch (DrException failure)
             {
-                return new WindowEdge(TimeOf(segment), null, $"{searched.Name} could not be read: {failure.Message}");
+                return new WindowEdge(TimeOf(segment), null, $"{searched.Name} could not be read: {failure.Message}")
+                {
+                    Unreadable = new(searched.Name, failure.CameBack.ReplaceLineEndings(" ")),
+                };
             }
         }
 

@@ -122,7 +122,7 @@ public static class RecoveryJudge
             : path.Choose();
         var commits = Commits(deployment, windows, cancellation);
         var verified = await new VerifyPath(windows, path, commits).RunAsync(search, verdict).ConfigureAwait(false);
-        return search.Target.Kind == RecoveryTargetKind.Latest && verified.Path is { } chosen
+        return search.Target.Kind == RecoveryTargetKind.Latest && verified.Path is { Gap: null } chosen
             ? verified with
             {
                 Path = chosen with

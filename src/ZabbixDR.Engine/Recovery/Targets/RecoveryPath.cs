@@ -27,9 +27,12 @@ internal sealed record RecoveryPath(PgBackRestBackup Set, int Timeline, string W
     /// </summary>
     public PgLsn? LastCommit { get; init; }
 
+    /// <summary>The window at whose gap the recovery ends instead of at its target; null if it does not.</summary>
+    public PgRecoveryWindow? Gap { get; init; }
+
     /// <summary>The target that PostgreSQL gets.</summary>
     public RecoveryTarget TargetFor(RecoveryTarget wanted) =>
         StopsBefore is { } first ? RecoveryTarget.To(first, exclusive: true)
         : LastCommit is { } last ? RecoveryTarget.To(last, exclusive: false)
-        : wanted;
+        : Gap is null ? wanted : RecoveryTarget.Latest;
 }

@@ -19,9 +19,15 @@ internal sealed record RecoverySearch(RecoveryTarget Target, string? Set, int? R
     /// <summary>Whether <see cref="Near"/> is after the last archived commit, so older WAL is not searched.</summary>
     public bool IsRecent { get; init; }
 
-    /// <summary>Whether the latest state may be the one before a WAL gap.</summary>
+    /// <summary>Whether a recovery may end at a WAL gap before its target.</summary>
     public bool StopsAtGap { get; init; }
 
     /// <summary>The advice at a WAL gap, for a command that takes no target; null for the usual one.</summary>
     public string? GapRemedy { get; init; }
+
+    /// <summary>
+    /// The server of a rebuild. pgBackRest reads no WAL there until a backup is restored, so the times of the archived
+    /// files stand for those of the commits. PostgreSQL fails if it does not reach the target.
+    /// </summary>
+    public string? NewHost { get; init; }
 }

@@ -23,9 +23,14 @@ internal sealed class VerifyPath(
         }
 
         var own = windows.LastSpanOf(chosen);
-        if (own is null)
+        if (own is null || (chosen.Gap is not null && search.Target.Kind != RecoveryTargetKind.Latest))
         {
             return verdict;
+        }
+
+        if (search is { NewHost: not null, Target.AsTime: not null } && own.Window.UpperEdgeIs != PgWindowEdge.Exact)
+        {
+            return search.Timeline is null ? FindOtherTimeline(chosen) ?? verdict : verdict;
         }
 
         var other = search.Timeline is null
@@ -33,6 +38,15 @@ internal sealed class VerifyPath(
             : null;
         return other ?? await FindClockSkewAsync(search.Target, chosen, own).ConfigureAwait(false) ?? verdict;
     }
+
+    // Without the WAL, it is not known whether two timelines had parted before the target.
+    private RecoveryVerdict? FindOtherTimeline(RecoveryPath chosen) =>
+        path.Others.FirstOrDefault(other => path.Covers(other) && other.Sets.Contains(chosen.Set.Label)) is { } left
+            ? RecoveryVerdict.Ambiguous(
+                $"the timelines {chosen.Timeline} and {left.Timeline} both reach this time",
+                $"For the history that the cluster had at last, add -TargetTimeline {chosen.Timeline}. For what a "
+                + $"recovery or a failover had given up, add -TargetTimeline {left.Timeline}.")
+            : null;
 
     // PostgreSQL stops at the first commit that is stamped later than the target. After a failover to a server whose
     // clock is behind, that commit may come before others that are stamped earlier.

@@ -40,6 +40,10 @@ internal sealed class RunTimes(RunHistory history)
 
     public DateTimeOffset? EndOf(DrPlanStep? step) => step is null ? null : history.Last(step)?.At;
 
+    /// <summary>When a wait ended with its service running; null if it ended without.</summary>
+    public DateTimeOffset? ServingAt(DrPlanStep? step) =>
+        step is not null && history.Last(step) is { Status: not DrStepStatus.Incomplete } end ? end.At : null;
+
     /// <summary>When the server accepted writes that a step has found to be the primary.</summary>
     public DateTimeOffset? WritableAt(DrPlanStep? step) =>
         Promotion < EndOf(step) + s_tolerance ? Promotion : EndOf(step);

@@ -70,4 +70,9 @@ public abstract record RecoveryRequest : DrPlanRequest
     /// different clusters; null otherwise.
     /// </summary>
     internal virtual string? RepeatIfEtcdIsMixed(RunHistory history, Func<string, bool> answers) => null;
+
+    /// <summary>Adds to the failure of a step what is left, and finds the recovery that uses it.</summary>
+    internal virtual Task<(DrException Failure, NewAttempt? Instead)> ExplainAsync(
+        DeploymentSession deployment, DrPlan plan, DrException failure, CancellationToken cancellation) =>
+        Task.FromResult<(DrException, NewAttempt?)>((failure, null));
 }

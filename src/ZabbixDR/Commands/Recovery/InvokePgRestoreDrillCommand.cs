@@ -88,7 +88,7 @@ public sealed class InvokePgRestoreDrillCommand : TargetCopyCmdlet
         WriteObject(result);
         if (!result.Passed)
         {
-            WriteError(ErrorRecords.From(RunDrill.RestoreDrillFailed(result)));
+            WriteError(ErrorRecords.From(await drill.ExplainAsync(result, cancellation)));
         }
     }
 }

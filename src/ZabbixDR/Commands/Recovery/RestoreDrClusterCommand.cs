@@ -2,7 +2,8 @@ using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Recovery.Everything;
-using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Snapshots;
+using ZabbixDR.Pipeline;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
 
@@ -36,6 +37,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Rebuilds everything. pg-siteA becomes the primary.</para>
 /// </example>
 /// <example>
+/// <code>Restore-DrCluster -TargetTime '2026-03-14 02:40:00+00'</code>
+/// <para>Rebuilds everything as it was before an attack.</para>
+/// </example>
+/// <example>
 /// <code>Restore-DrCluster -RepositoryTime '2026-03-14 02:40:00+00'</code>
 /// <para>Rebuilds everything from a bucket whose objects were deleted after this time.</para>
 /// </example>
@@ -64,8 +69,23 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
 
     /// <summary>Timeline to follow, if the archive has several ends. Get-PgRecoveryWindow lists them.</summary>
     [Parameter]
+    [Alias("Ta", "Tar", "Targ", "Targe", "Target", "TargetT", "TargetTi", "TargetTim")]
     [ValidateRange(1, int.MaxValue)]
     public int? TargetTimeline { get; set; }
+
+    /// <summary>
+    /// Time to recover to, with its offset. The configuration archive and the etcd snapshot are then the last ones
+    /// before it. Default: the end of the archived WAL.
+    /// </summary>
+    [Parameter]
+    [Moment]
+    [ValidateNotNullOrEmpty]
+    public string? TargetTime { get; set; }
+
+    /// <summary>Label of the backup set. Default: the last one before the target.</summary>
+    [Parameter]
+    [Form(TextForm.BackupLabel)]
+    public string? BackupSet { get; set; }
 
     /// <summary>
     /// Path of the configuration archive, or NODE:PATH of a copy, as in Location of Get-DrConfigurationBackup. Default:
@@ -90,13 +110,13 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
     [ValidateNotNullOrEmpty]
     public string? RepositoryTime { get; set; }
 
-    /// <summary>Time zone of -RepositoryTime if it has no offset, such as Europe/Berlin.</summary>
+    /// <summary>Time zone of a time without an offset, such as Europe/Berlin.</summary>
     [Parameter]
     [ArgumentCompleter(typeof(TimeZoneCompleter))]
     [ValidateNotNullOrEmpty]
     public string? TimeZone { get; set; }
 
-    /// <summary>Recovers up to a missing WAL segment, and loses what was archived after it.</summary>
+    /// <summary>Recovers up to a missing or damaged WAL segment, and loses what was archived after it.</summary>
     [Parameter]
     public SwitchParameter StopAtWalGap { get; set; }
 
@@ -110,8 +130,13 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
     /// <inheritdoc/>
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
-        var request = new ClusterRestoreRequest(Node, TargetTimeline)
+        // Scripts may have -TargetTime as an abbreviation of -TargetTimeline.
+        int? timeline = ushort.TryParse(TargetTime, out var number) && number > 0 ? number : null;
+        var request = new ClusterRestoreRequest(Node, timeline ?? TargetTimeline)
         {
+            Time = timeline is null && TargetTime is not null ? Parse(TargetTime) : null,
+            Set = BackupSet,
+            ArchivePath = ArchivePath,
             Repository = Repository,
             StopAtWalGap = StopAtWalGap,
             AdmitNewAddress = AdmitNewAddress,
@@ -120,11 +145,17 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
         UndeleteRequest? undelete = null;
         if (RepositoryTime is not null)
         {
-            undelete = new UndeleteRequest(TargetTime.Parse(RepositoryTime, TimeZone), Repository, Node);
+            undelete = new UndeleteRequest(Parse(RepositoryTime), Repository, Node);
             request = request with { Repository = UndeletePlan.Check(Deployment, undelete).Number };
         }
 
-        var archives = await FindArchivesAsync(ArchivePath, Deployment.Nodes.All, cancellation);
+        var archives = await FindArchivesAsync(ArchivePath, Deployment.Nodes.All, cancellation, before: request.Time);
+        if (request.Time is not null && ArchivePath is null)
+        {
+            var names = string.Join(", ", archives.Select(archive => Path.GetFileName(archive.Path)));
+            Say($"The configuration is the last one before the target: {names}.");
+        }
+
         var hostFiles = new HostFilesRequest(ArchiveOfNodes.ByNode(archives)) { AdmitNewAddress = AdmitNewAddress };
         var files = await HostFilesPlan.MakeAsync(Deployment, hostFiles, cancellation);
         WarnOfWhatIsLeft(files);
@@ -140,9 +171,31 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
             return;
         }
 
+        await FetchSnapshotAsync(request.Time, cancellation);
         var plan = await ClusterRestorePlan.MakeAsync(
             Deployment, request with { Archives = hostFiles.Archives }, cancellation);
+        if (request.Time is not null)
+        {
+            Say($"Patroni's settings are the last ones before the target: {ClusterRestorePlan.SettingsOf(plan)}.");
+        }
+
         WarnOfWhatIsLeft(plan);
         await RunPlanAsync(plan, details: null, cancellation);
+    }
+
+    private DateTimeOffset Parse(string time) => Engine.Recovery.Targets.TargetTime.Parse(time, TimeZone);
+
+    private async Task FetchSnapshotAsync(DateTimeOffset? before, CancellationToken cancellation)
+    {
+        if (Deployment.Topology.Etcd!.SnapshotDirectory is { } directory
+            && (PlansOnly.IsOn || !Confirmation.IsWhatIf(MyInvocation, GetVariableValue)))
+        {
+            using var progress = Progress("Looking for an etcd snapshot in the repositories");
+            var store = new SnapshotStore(Deployment, directory, progress);
+            foreach (var failure in await store.FetchNewestAsync(before, cancellation))
+            {
+                WriteWarning(failure.Message);
+            }
+        }
     }
 }

@@ -139,7 +139,17 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     /// outage is then as long as the whole recovery.
     /// </summary>
     [Parameter]
+    [Alias("St", "Sto", "Stop")]
     public SwitchParameter StopFirst { get; set; }
+
+    /// <summary>
+    /// Ends at a missing or damaged WAL segment before the target, and loses the rest. The WAL is read first, so that
+    /// the question names the loss.
+    /// </summary>
+    [Parameter(ParameterSetName = "Time")]
+    [Parameter(ParameterSetName = "Lsn")]
+    [Parameter(ParameterSetName = "Latest")]
+    public SwitchParameter StopAtWalGap { get; set; }
 
     /// <summary>
     /// Restores over the data in use (pgBackRest's --delta), for a node without disk space for a second copy, or with a
@@ -194,6 +204,7 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
         {
             Fenced = Fenced,
             StopFirst = StopFirst,
+            StopAtWalGap = StopAtWalGap,
             InPlace = InPlace,
             HoldAlerts = HoldAlerts,
             SuspendRetention = SuspendRetention,

@@ -27,8 +27,16 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
     /// Renames a new host that has the technical name of one that comes back, as after autoregistration. It becomes
     /// NAME-new-ID in the same transaction, and keeps its items and values.
     /// </summary>
-    [Parameter]
+    [Parameter, Alias("R", "Re")]
     public SwitchParameter RenameNewHost { get; set; }
+
+    /// <summary>Label of the backup set for the copy. Default: the last one before the transaction.</summary>
+    [Parameter, Form(TextForm.BackupLabel)]
+    public string? BackupSet { get; set; }
+
+    /// <summary>Number of the repository. Default: the one that reaches furthest.</summary>
+    [Parameter, ValidateRange(1, 256)]
+    public int? Repository { get; set; }
 
     /// <summary>Restores all tables into the copy. Default: the large ones that are not read are left out.</summary>
     [Parameter]
@@ -74,7 +82,8 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
         }
     }
 
-    private protected UndoOptions Options() => new(ICopyParameters.Apply(this, new CopyRequest { IsFull = FullCopy }))
+    private protected UndoOptions Options() => new(
+        ICopyParameters.Apply(this, new CopyRequest { IsFull = FullCopy, Set = BackupSet, Repository = Repository }))
     {
         SkipsValues = SkipValues,
         IsValuesOnly = ValuesOnly,

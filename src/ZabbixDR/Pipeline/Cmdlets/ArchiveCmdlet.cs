@@ -17,13 +17,18 @@ public abstract class ArchiveCmdlet : DeploymentCmdlet
     /// <param name="nodes">The nodes.</param>
     /// <param name="cancellation">Ends the search.</param>
     /// <param name="needsAll">False to leave out the nodes that a named archive of a script is not of.</param>
+    /// <param name="before">The time after which archives are not chosen; null for none.</param>
     /// <returns>The archives with their nodes.</returns>
     protected async Task<IReadOnlyList<ArchiveOfNodes>> FindArchivesAsync(
-        string? path, IReadOnlyList<INode> nodes, CancellationToken cancellation, bool needsAll = true)
+        string? path,
+        IReadOnlyList<INode> nodes,
+        CancellationToken cancellation,
+        bool needsAll = true,
+        DateTimeOffset? before = null)
     {
         var own = Deployment.Configuration;
         var archives = path is null
-            ? await own.FindNewestAsync(nodes, cancellation)
+            ? await own.FindNewestAsync(nodes, cancellation, before)
             : [await own.ChooseAsync(await FetchAsync(path, cancellation), nodes, needsAll, cancellation)];
         foreach (var archive in archives)
         {
@@ -54,7 +59,7 @@ public abstract class ArchiveCmdlet : DeploymentCmdlet
 
     private async Task<string> FetchAsync(string path, CancellationToken cancellation)
     {
-        if (path.Split(":/", 2) is not [var node, var rest] || Deployment.Topology.Nodes.All(one => one.Name != node))
+        if (path.Split(":/", 2) is not [var node, var rest] || !Deployment.Configuration.IsPlace(node))
         {
             return FileSystemPath(path);
         }

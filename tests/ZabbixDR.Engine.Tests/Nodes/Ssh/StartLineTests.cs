@@ -38,6 +38,7 @@ public sealed class StartLineTests : IDisposable
         [
             "declare -rx TMOUT=1", "export BLOCK_SIZE=human-readable QUOTING_STYLE=c", "set -x; export SHELLOPTS",
             "ls() { echo no; }; export -f ls", "(sleep 0.5; echo late) &", "export CDPATH=/",
+            "exec 2> >(tee /dev/null); sleep 0.2",
         ];
         foreach (var startup in startups)
         {

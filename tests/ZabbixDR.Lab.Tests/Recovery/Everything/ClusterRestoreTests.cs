@@ -57,7 +57,7 @@ public sealed class ClusterRestoreTests(LabFixture fixture) : IAsyncLifetime
         if (hasGap)
         {
             var refused = fixture.Session.Run($"param($t) {Restore}", Lab.TopologyFile).SingleError.Exception.Message;
-            Assert.Matches($"{missing} is missing.*: Restore-DrCluster -StopAtWalGap", refused);
+            Assert.Matches($"{missing} is missing.*: Restore-DrCluster .*-StopAtWalGap", refused);
             Run($"{Restore} -StopAtWalGap -WhatIf");
             Assert.Contains(fixture.Session.Shown, text => text.Contains(missing!, StringComparison.Ordinal));
         }

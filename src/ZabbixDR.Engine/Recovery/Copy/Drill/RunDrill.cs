@@ -219,6 +219,10 @@ public sealed class RunDrill
         }
     }
 
+    /// <summary><see cref="RestoreDrillFailed"/>, with another backup set if the repository is damaged.</summary>
+    public Task<DrException> ExplainAsync(PgRestoreDrill drill, CancellationToken cancellation) => RepositoryDamage
+        .ExplainCopyAsync(_deployment, _script.Path, _script.Target, RestoreDrillFailed(drill), cancellation);
+
     private static void Warn(IProgress<OperationMessage>? messages, string text) =>
         messages?.Report(new OperationMessage(IsWarning: true, text));
 

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Configuration.Compare;
 using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Nodes;
@@ -28,9 +27,6 @@ internal sealed record VerifyLayout : NodeStep
         TimeLimit = TimeSpan.FromMinutes(3),
         Layout = layout,
     };
-
-    public override string? Caution() =>
-        Layout.Any(entry => UnixPath.Name(entry.Path) == "pg_wal" && entry.IsLink()) ? WalLink.Warning(Node!) : null;
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {

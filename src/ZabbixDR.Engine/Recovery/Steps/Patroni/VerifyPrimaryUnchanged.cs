@@ -113,11 +113,23 @@ internal sealed record VerifyPrimaryUnchanged : RunStep
             ? await DrException.TryAsync(() => Deployment.Patroni.GetStatusAsync(first, cancellation))
                 .ConfigureAwait(false)
             : default;
-        
-        // The run itself may have stopped this Patroni. One that is only late may be paused.
-        return failure is { Kind: DrErrorKind.Timeout } && RunNodes.Unfenced([First]) is not []
-            ? throw failure
-            : status?.Paused == true;
+
+        // The run itself may have stopped this Patroni. One that is only late may be paused, which etcd knows too.
+        if (failure is not { Kind: DrErrorKind.Timeout })
+        {
+            return status?.Paused == true;
+        }
+
+        foreach (var member in RunNodes.Unfenced([.. Deployment.Nodes.With(NodeRole.Etcd).Select(node => node.Name)]))
+        {
+            var reading = () => ConfigurationToKeep.InEtcdAsync(Deployment, member, cancellation);
+            if (await DrException.TryAsync(reading).ConfigureAwait(false) is (var settings, null))
+            {
+                return settings?.IsPaused == true;
+            }
+        }
+
+        throw failure;
     }
 
     /// <error>Patroni was paused after the plan was made.</error>

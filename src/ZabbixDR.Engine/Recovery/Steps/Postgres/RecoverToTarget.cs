@@ -1,9 +1,13 @@
 using System.Globalization;
+using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -15,11 +19,19 @@ namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 /// </summary>
 internal sealed record RecoverToTarget : StandaloneServerStep
 {
+    private const int FirstWithPrefetch = 15;
+
     // One process replays the WAL, at 10 to 100 MB per second, or less from a slow archive. The limit is enough for a
     // terabyte. The amount of WAL is not known, and grows while a plan waits. Each segment is reported meanwhile.
     private static readonly TimeSpan s_limit = TimeSpan.FromHours(24);
 
     public required RecoveryTarget Target { get; init; }
+
+    /// <summary>The repository of the WAL; null in a plan of 1.0.0.</summary>
+    public int? Repository { get; init; }
+
+    /// <summary>Whether the end of the archive may be a damaged segment.</summary>
+    public bool StopsAtGap { get; init; }
 
     /// <param name="server">The server to recover.</param>
     /// <param name="standalone">How PostgreSQL is started.</param>
@@ -51,7 +63,13 @@ internal sealed record RecoverToTarget : StandaloneServerStep
         var (reading, log) = await Server.LookAsync(Seen, cancellation).ConfigureAwait(false);
         if (log.IsAtTarget && (log.IsPaused || log.IsComplete))
         {
-            if (await FindMissingWalAsync(log, cancellation).ConfigureAwait(false) is { } missing)
+            // pgBackRest delivers a segment with changed bytes, and PostgreSQL ends the recovery there as a success.
+            if (!StopsAtGap && await FindChangedAsync(log, cancellation).ConfigureAwait(false) is { } changed)
+            {
+                throw RecoveryFailed(changed);
+            }
+
+            if (!StopsAtGap && await FindMissingWalAsync(log, cancellation).ConfigureAwait(false) is { } missing)
             {
                 throw LastWalMissing(missing);
             }
@@ -74,10 +92,27 @@ internal sealed record RecoverToTarget : StandaloneServerStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        await Server.StartAsync(Changed, cancellation).ConfigureAwait(false);
         var told = "";
-        var (reading, log) = await Server.UntilAsync(Seen, now => now.IsAtTarget, Tell, cancellation)
-            .ConfigureAwait(false);
+        var (reading, log) = await RecoverAsync(Server).ConfigureAwait(false);
+        var unreadable = log.Unreadable ?? await FindChangedAsync(log, cancellation).ConfigureAwait(false);
+
+        // PostgreSQL fetches ahead, so the target may be before that segment. If not, it fails again.
+        var mayReach = Target.Kind != RecoveryTargetKind.Latest && Server.Settings.Version >= FirstWithPrefetch;
+        if (log.Unreadable is { IsDamaged: true } gap && (mayReach || StopsAtGap))
+        {
+            (reading, log) = await RecoverAsync(Server.EndingBefore(gap.Name)).ConfigureAwait(false);
+        }
+
+        if (unreadable is not null)
+        {
+            if (!log.IsAtTarget || (log.Stop is null && !StopsAtGap))
+            {
+                throw RecoveryFailed(unreadable);
+            }
+
+            messages?.Report(new(IsWarning: true, $"In the archive, {unreadable}. Recovered: {Describe(log)}."));
+        }
+
         if (!log.IsAtTarget)
         {
             var output = await NodeUnits.OutputAsync(Seen, Server.Unit, cancellation).ConfigureAwait(false);
@@ -95,6 +130,12 @@ internal sealed record RecoverToTarget : StandaloneServerStep
             messages?.Report(new OperationMessage(IsWarning: true, why));
         }
 
+        async Task<(UnitReading, RecoveryLog)> RecoverAsync(StandaloneServer server)
+        {
+            await server.StartAsync(Changed, cancellation).ConfigureAwait(false);
+            return await server.UntilAsync(Seen, now => now.IsAtTarget, Tell, cancellation).ConfigureAwait(false);
+        }
+
         void Tell(RecoveryLog now)
         {
             if (now.LastSegment is { } segment && segment != told)
@@ -104,6 +145,29 @@ internal sealed record RecoverToTarget : StandaloneServerStep
             }
         }
     }
+
+    // An invalid record is also the true end of a segment that was rescued from a crashed server.
+    private async Task<UnreadableSegment?> FindChangedAsync(RecoveryLog log, CancellationToken cancellation)
+    {
+        if (log is not { Stop: null, Suspects: (var before, { } last) } || Repository is not { } repository)
+        {
+            return null;
+        }
+
+        var read = await ReadRepositories
+            .RunAsync(Deployment, repository, ReadRepositories.DefaultTimeLimit, cancellation).ConfigureAwait(false);
+        if (read.Repositories is not [{ Archives: [.., var archive] }])
+        {
+            return new(last, string.Join("; ", read.Failures.Select(failure => failure.Finding)));
+        }
+
+        var segments = new[] { before, last }.Select(name => WalSegment.Parse(name, archive.SegmentSize));
+        return await new VerifySegments(Deployment, Seen, repository, Server.DataDirectory)
+            .FindFirstAsync(archive, segments.OfType<WalSegment>(), cancellation).ConfigureAwait(false);
+    }
+
+    private DrException RecoveryFailed(UnreadableSegment segment) => DrException.Of(
+        DrErrorKind.InvalidData, Node, What, PgBackRestErrors.Printable($"{segment}"), "This data is not in use.");
 
     // The latest state is where the old primary ended.
     private async Task<string?> FindMissingWalAsync(RecoveryLog log, CancellationToken cancellation)

@@ -1,8 +1,12 @@
+using System.Globalization;
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Output;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Prerequisites;
 
@@ -78,6 +82,21 @@ internal sealed record RestoreBackupSet : UnitStep
         Commands = [$"(on XFS or Btrfs) cp -RP --reflink=always {used}/PG_VERSION {used}/base {Data}", .. Commands],
     };
 
+    /// <summary>What is left if this restore, or the recovery after it, has failed at the repository.</summary>
+    public async Task<RepositoryDamage?> FindDamageAsync(
+        DeploymentSession deployment, RecoverySearch search, DrException failure, CancellationToken cancellation)
+    {
+        var failed = search with { Set = Option("set"), Repository = Number("repo") ?? 1 };
+        return failure.Id == nameof(RestoreFailed) || UnreadableSegment.In(failure.CameBack) is not null
+            ? await RepositoryDamage.FindAsync(deployment, failed, failure.CameBack, cancellation).ConfigureAwait(false)
+            : null;
+
+        int? Number(string name) => int.TryParse(Option(name), CultureInfo.InvariantCulture, out var n) ? n : null;
+
+        string? Option(string name) =>
+            Command.Select(word => word.Split('=')).FirstOrDefault(parts => parts[0] == $"--{name}")?[^1];
+    }
+
     public override IEnumerable<Prerequisite> Needs() => [.. base.Needs(), new ProgramNeeded(Node!, User, Command[0])];
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
@@ -129,7 +148,7 @@ internal sealed record RestoreBackupSet : UnitStep
             $"{end.State}{exitCode}: {error}",
             PgBackRestErrors.IsGone(said)
                 ? "Files of the repository are missing. Check that its storage is mounted and complete. "
-                    + "The old data is kept, and a resumed restore continues where it stopped."
-                : "The old data is kept. Fix the cause. A resumed restore continues where it stopped.");
+                    + "A resumed restore continues where it stopped."
+                : "A resumed restore continues where it stopped.");
     }
 }

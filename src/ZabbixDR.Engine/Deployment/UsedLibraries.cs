@@ -3,17 +3,23 @@ using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 
-namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
+namespace ZabbixDR.Engine.Deployment;
 
 /// <summary>The libraries that a replica needs: the preloaded ones, and those of the database's extensions.</summary>
 internal static class UsedLibraries
 {
-    // TimescaleDB has a library for each version, which only its functions name.
+    // TimescaleDB has a library for each version, which only its functions name. No function names that for
+    // compressed chunks, which its Apache edition lacks. Such a chunk has columns of the type compressed_data.
     private const string Query = """
         SELECT pg_catalog.concat_ws(',', pg_catalog.current_setting('shared_preload_libraries'), (
             SELECT pg_catalog.string_agg(DISTINCT p.probin, ',')
             FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_depend d ON d.objid = p.oid AND d.classid = p.tableoid
-            WHERE d.deptype = 'e'))
+            WHERE d.deptype = 'e'), (
+            SELECT pg_catalog.concat('timescaledb-tsl-', extversion) FROM pg_catalog.pg_extension
+            WHERE extname = 'timescaledb' AND EXISTS (
+                SELECT FROM pg_catalog.pg_attribute a JOIN pg_catalog.pg_type t ON t.oid = a.atttypid
+                JOIN pg_catalog.pg_class c ON c.oid = a.attrelid
+                WHERE t.typname = 'compressed_data' AND c.relname !~ '^_compressed_hypertable_')))
         WHERE pg_catalog.current_setting('dynamic_library_path') = '$libdir'
         """;
 
@@ -37,5 +43,22 @@ internal static class UsedLibraries
                 throw PostgresErrors.From(primary, "Reading which libraries PostgreSQL uses", error);
             }
         }
+    }
+
+    /// <summary>The libraries for compressed chunks, from the first server that answers. No file names them.</summary>
+    public static async Task<IReadOnlyList<string>> FindForCompressionAsync(
+        DeploymentSession deployment, INode server, CancellationToken cancellation)
+    {
+        foreach (var node in deployment.Nodes.With(NodeRole.Postgres).OrderBy(node => node.Name != server.Name))
+        {
+            // The files of a host are worth a backup also while the database is down.
+            var reading = () => ReadAsync(deployment.Postgres, node, cancellation);
+            if (await DrException.TryAsync(reading).ConfigureAwait(false) is ({ } names, _))
+            {
+                return [.. names.Where(name => name.StartsWith("timescaledb-tsl-", StringComparison.Ordinal))];
+            }
+        }
+
+        return [];
     }
 }

@@ -1,0 +1,20 @@
+using System.Text.RegularExpressions;
+
+namespace ZabbixDR.Lab.Tests;
+
+/// <summary>What an operator types to keep everything in the repository, and to get it back.</summary>
+internal static class RepositoryOnly
+{
+    private static readonly string s_key = Path.GetTempFileName();
+
+    public static string TurnOn(string topology)
+    {
+        File.WriteAllText(s_key, "3q2+7wABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhs=");
+        return Regex.Replace(topology, "(?m)^configuration:.*", $"$0\n  key: file:{s_key}\n  inRepository: true");
+    }
+
+    public static string Command(TwoSiteLab lab, string folder, string repository) =>
+        $"Restore-DrManagementHost {folder} {lab.Plan.ConnectAddress(lab.Plan.FirstServer)} {repository} "
+        + $"-Key file:{s_key} -User zabbixdr -IdentityFile {lab.OperatorFolder}/id_ed25519 "
+        + $"-KnownHostsFile {lab.OperatorFolder}/known_hosts";
+}
