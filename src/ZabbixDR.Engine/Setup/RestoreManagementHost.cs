@@ -172,7 +172,7 @@ public sealed class RestoreManagementHost : IAsyncDisposable
         {
             string?[] folders = [_request.Folder, topology.Configuration?.Directory, topology.Etcd?.SnapshotDirectory];
             var named = LocalValue.In(_copy.Text).Where(value => value is { IsSecret: true, Path: not null })
-                .Select(value => value.Path!).Concat(_copy.Files.Keys);
+                .Select(value => value.Path!).Where(TopologyCopy.IsWithin).Concat(_copy.Files.Keys);
             foreach (var folder in folders.Concat(named.Select(Here).Select(Path.GetDirectoryName)).OfType<string>())
             {
                 PrivateFolder.Create(folder);

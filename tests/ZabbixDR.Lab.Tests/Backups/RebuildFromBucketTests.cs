@@ -70,9 +70,14 @@ public sealed class RebuildFromBucketTests(LabFixture fixture, ITestOutputHelper
             "zbx-siteA", ["sh", "-ec", "for file; do mkdir -p ${file%/*}; echo own >$file; done", "sh", .. s_added]);
         await Lab.WaitHealthyAsync();
         var topology = await File.ReadAllTextAsync(LabS3Topology.Only(Fixture, LabS3.LockedBucket, CaFile));
-        foreach (var file in Directory.GetFiles(Lab.OperatorFolder))
+        foreach (var inner in Directory.GetDirectories(Lab.OperatorFolder))
         {
-            File.Copy(file, Path.Combine(folder, Path.GetFileName(file)));
+            Directory.CreateDirectory(inner.Replace(Lab.OperatorFolder, folder), (UnixFileMode)0b111_000_000);
+        }
+
+        foreach (var file in new[] { Lab.OperatorFolder, $"{Lab.OperatorFolder}/etcd" }.SelectMany(Directory.GetFiles))
+        {
+            File.Copy(file, file.Replace(Lab.OperatorFolder, folder));
         }
 
         await File.WriteAllTextAsync($"{folder}/zabbixdr.yaml", RepositoryOnly.TurnOn(topology));

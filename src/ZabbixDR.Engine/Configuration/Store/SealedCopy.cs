@@ -70,8 +70,6 @@ internal static class SealedCopy
         }
     }
 
-    public static bool IsRefused(DrException failure) => failure.Id == nameof(RepositoryCopyRefused);
-
     private static bool IsEqual(string path, Stream content)
     {
         using var present = File.Exists(path) ? File.OpenRead(path) : null;

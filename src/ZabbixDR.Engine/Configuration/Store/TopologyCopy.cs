@@ -43,7 +43,8 @@ internal sealed record TopologyCopy(string Name, IReadOnlyDictionary<string, byt
             var identity = TopologyReader.Parse(file, text).Require().Access.IdentityFile;
             var sshKey = File.Exists(identity) ? SmallFile.ReadText(identity) : null;
             var files = new Dictionary<string, byte[]>(StringComparer.Ordinal);
-            var values = LocalValue.In(text).Where(value => value is { IsOfSsh: false, Path: not null })
+            var values = LocalValue.In(text)
+                .Where(value => value is { IsOfSsh: false, Key: not "configuration.key", Path: not null })
                 .DistinctBy(value => value.Node.Start.Index).OrderByDescending(value => value.Node.Start.Index);
             foreach (var value in values)
             {
@@ -122,7 +123,7 @@ internal sealed record TopologyCopy(string Name, IReadOnlyDictionary<string, byt
     public IEnumerable<string> NotIn(TopologyCopy other) => Files.Keys
         .Where(path => !other.Files.TryGetValue(path, out var same) || !same.AsSpan().SequenceEqual(Files[path]));
 
-    private static bool IsWithin(string path) => !Path.IsPathRooted(path)
+    public static bool IsWithin(string path) => path is not ['~', '/', ..] && !Path.IsPathRooted(path)
         && !path.Contains(':', StringComparison.Ordinal) && !path.Split('/', '\\').Contains("..");
 
     /// <error>A copy of the topology in a repository was renamed, or has an unknown format.</error>

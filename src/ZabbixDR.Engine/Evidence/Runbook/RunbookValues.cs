@@ -1,6 +1,8 @@
 using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.PgBackRest.Config;
+using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.EtcdQuorum;
 using ZabbixDR.Engine.Topology;
@@ -48,6 +50,7 @@ internal sealed record RunbookValues(RunbookFacts Facts)
         ["database", "hosts"] => Facts.Hosts.Where(host => host.Is(NodeRole.Postgres)),
         ["Zabbix", "hosts"] => Facts.Hosts.Where(host => host.Is(NodeRole.ZabbixServer)),
         ["repository", "host"] => Facts.Hosts.Where(host => host.Node.Name == Topology.PgBackRest?.Repository.Host),
+        ["reader", "of", "the", "repository"] => Hosts("repository host")!.Concat(Hosts("database hosts")!).Take(1),
         ["lost", .. var rest] => Hosts(string.Join(' ', rest))?.Intersect(Lost),
         ["surviving", .. var rest] => Hosts(string.Join(' ', rest))?.Except(Lost),
         ["first", "of", "the", .. var rest] => Hosts(string.Join(' ', rest))?.Take(1),
@@ -76,6 +79,10 @@ internal sealed record RunbookValues(RunbookFacts Facts)
         "repositories" => [.. Repositories.Select(RunbookFacts.Describe)],
         "repository paths" =>
             [.. Repositories.Where(one => one.Host is null && one.Type.IsFileSystem()).Select(one => one.Path)],
+        "the repository has copies" => When(Topology.Configuration?.InRepository is true),
+        "the repository needs keys" => When(Topology.PgBackRest?.Repository.Key is not null),
+        "folder of the copies" => [$"{RepositoryFiles.Folder}/archive/{Topology.PgBackRest?.Stanza}"],
+        "pgbackrest without configuration" => WithoutConfiguration(Topology.PgBackRest!.Repository),
         "place of the archives" => [Facts.Archives],
         "the archives are encrypted" => When(Topology.Configuration?.Key is not null),
         _ => OfHost(name, Host ?? throw new ArgumentException($"There is no value '{name}'.", nameof(name))),
@@ -152,4 +159,12 @@ internal sealed record RunbookValues(RunbookFacts Facts)
         Known([.. parts]) is { } known ? [string.Join(',', known)] : null;
 
     private static string[] When(bool holds) => holds ? ["yes"] : [];
+
+    private string[] WithoutConfiguration(RepositorySettings repository) =>
+    [
+        .. PgBackRest(Topology.PgBackRest!, Host!)!.TakeWhile(word => word != "--"), "--", "pgbackrest", "--no-config",
+        .. from option in ConfigurationContent.OfRepository(repository with { Number = 1 }, (_, _) => "")
+           where option.Value != "" && RepositoryFiles.IsOfStorage(option.Name["repo1-".Length..])
+           select $"--{option.Name}={option.Value}",
+    ];
 }

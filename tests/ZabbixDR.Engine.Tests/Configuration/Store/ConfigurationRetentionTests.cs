@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Configuration.Store;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Store;
 
 namespace ZabbixDR.Engine.Tests.Configuration.Store;
@@ -86,6 +87,20 @@ public sealed class ConfigurationRetentionTests
         Assert.Equal(["41", "41"], Names(result.Removable));
     }
 
+    [Fact]
+    public async Task A_repository_keeps_the_last_archive_before_each_backup_and_a_complete_one_before_the_oldest()
+    {
+        string[] kept = ["1 Complete", "35 Complete", "41 Complete", "51 Partial", "52 Complete", "53 Complete"];
+        var rules = new ConfigurationRetention([], (backup, _) => Task.FromResult(backup))
+        {
+            Repository = _ => new BackupTimes(s_now.AddDays(-50), s_now.AddDays(-40)),
+        };
+
+        var result = await rules.ChooseAsync([.. kept.Select(Backup)], null, s_now.AddDays(-30), null, default);
+
+        Assert.Equal(["53", "35"], Names(result.Removable));
+    }
+
     private static IEnumerable<string> Names(IEnumerable<DrConfigurationBackup> backups) =>
         backups.Select(backup => backup.Path);
 
@@ -107,4 +122,25 @@ public sealed class ConfigurationRetentionTests
         int days, int? keepLast, params string[] backups) =>
         Rules().ChooseAsync(
             [.. backups.Select(Backup)], null, s_now.AddDays(-days), keepLast, CancellationToken.None);
+
+    private sealed class BackupTimes(params DateTimeOffset[] times) : IRepositoryPlace
+    {
+        public string Name => "repository#1";
+
+        public Task<IReadOnlyList<DateTimeOffset>> ListBackupTimesAsync(CancellationToken cancellation) =>
+            Task.FromResult<IReadOnlyList<DateTimeOffset>>(times);
+
+        public Task<IReadOnlyList<PlacedFile>> ListAsync(CancellationToken cancellation) =>
+            throw new NotSupportedException();
+
+        public Task<FileStream> OpenAsync(string path, CancellationToken cancellation) =>
+            throw new NotSupportedException();
+
+        public Task<string> PutAsync(
+            string name, Stream content, ChangePermit permit, CancellationToken cancellation) =>
+            throw new NotSupportedException();
+
+        public Task RemoveAsync(string path, ChangePermit permit, CancellationToken cancellation) =>
+            throw new NotSupportedException();
+    }
 }

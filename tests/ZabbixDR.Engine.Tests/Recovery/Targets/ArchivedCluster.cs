@@ -133,7 +133,7 @@ internal sealed class ArchivedCluster
         return this;
     }
 
-    public Task<RecoveryWindows> ReadAsync(string? set = null)
+    public Task<RecoveryWindows> ReadAsync(string? set = null, UnreadableSegment? damaged = null)
     {
         var repositories = new List<RepositoryContent> { Content(1, _lost) };
         if (LostInSecond is { } lost)
@@ -141,8 +141,8 @@ internal sealed class ArchivedCluster
             repositories.Add(Content(2, lost));
         }
 
-        return new FindRecoveryWindows(
-            new RepositoriesRead(null, repositories, [], Waiting) { Cluster = Cluster }, _ => new(2, null, null), set)
+        var read = new RepositoriesRead(null, repositories, [], Waiting) { Cluster = Cluster };
+        return new FindRecoveryWindows(damaged is null ? read : read.Without(1, damaged), _ => new(2, null, null), set)
             .RunAsync((_, archive, span) =>
             {
                 var last = (archive.DatabaseId == 0 ? Earlier! : this)._wal[span.Last].MaxBy(commit => commit.Time);

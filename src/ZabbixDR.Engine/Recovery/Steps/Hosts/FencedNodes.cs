@@ -25,7 +25,7 @@ internal static class FencedNodes
 
         // This machine may reach a node that the others do not reach, and the other way round.
         var probing = FencedMember.FindAnswerAsync(deployment, Members(deployment, nodes), cancellation);
-        var reached = await FindReachedAsync(nodes, cancellation).ConfigureAwait(false);
+        var reached = await FindReachedAsync(deployment, nodes, cancellation).ConfigureAwait(false);
         await ((Task)probing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (reached is var (node, failure))
         {
@@ -75,7 +75,7 @@ internal static class FencedNodes
     }
 
     private static async Task<(string Node, DrException? Failure)?> FindReachedAsync(
-        IEnumerable<INode> nodes, CancellationToken cancellation)
+        DeploymentSession deployment, IEnumerable<INode> nodes, CancellationToken cancellation)
     {
         var outcomes = nodes.ForEachAsync(
             (node, stop) => node.RunAsync(new ObservingCommand("true"), stop),
@@ -89,10 +89,22 @@ internal static class FencedNodes
             {
                 reached ??= (outcome.Node.Name, outcome.Failure);
             }
+            else if (outcome.Failure.DeadJumpHost is not null
+                && await AnswersDirectlyAsync(deployment, outcome.Node, cancellation).ConfigureAwait(false))
+            {
+                reached ??= (outcome.Node.Name, null);
+            }
         }
 
         return reached;
     }
+
+    // Patroni's REST API may need no jump host.
+    private static async Task<bool> AnswersDirectlyAsync(
+        DeploymentSession deployment, INode node, CancellationToken stop) =>
+        deployment.Topology.Patroni is not null && node.Definition.Roles.Contains(NodeRole.Postgres)
+        && await DrException.TryAsync(() => deployment.Patroni.GetStatusAsync(node, stop)).ConfigureAwait(false)
+            is (not null, _);
 
     private static bool IsSame(string one, string other) =>
         string.Equals(one, other, StringComparison.OrdinalIgnoreCase);
