@@ -100,7 +100,8 @@ public sealed class InstallPgBackRestConfiguration
             ? ConfigurationMerge.Of(main, sources.Elsewhere, settings.Stanza, wanted)
             : own.CarryOver(ConfigurationContent.Whole(entries), sources.Main ?? "", wanted);
         var variables = await DrException
-            .UnlessAbsentAsync(() => PgBackRestEnvironment.FindConflictsAsync(deployment.Topology, node, wanted, cancellation))
+            .UnlessAbsentAsync(
+                () => PgBackRestEnvironment.FindConflictsAsync(deployment.Topology, node, wanted, cancellation))
             .ConfigureAwait(false);
         var after = ConfigurationText.Parse($"{content}{sources.Elsewhere}");
         var losses = new ConfigurationLosses(before, after, settings.Stanza);

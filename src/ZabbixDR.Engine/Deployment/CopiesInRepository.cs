@@ -22,7 +22,8 @@ internal sealed class CopiesInRepository(DeploymentSession deployment, Repositor
 
     /// <summary>The places of a deployment. The profile Observe has neither their logins nor the key.</summary>
     public static IReadOnlyList<IRepositoryPlace> Of(DeploymentSession deployment) =>
-        deployment.Topology is { Configuration.InRepository: true, Postgres.MonitorUser: null, PgBackRest: { } settings }
+        deployment.Topology
+            is { Configuration.InRepository: true, Postgres.MonitorUser: null, PgBackRest: { } settings }
             ? [.. settings.Repositories.Select(one => new CopiesInRepository(deployment, one))]
             : [];
 
@@ -108,7 +109,8 @@ internal sealed class CopiesInRepository(DeploymentSession deployment, Repositor
         var read = (SecretReference secret, string use) => deployment.Secrets.Read(secret, use, cancellation).Reveal();
         text = text.Stanzas.Contains(Stanza)
             ? text
-            : ConfigurationContent.Whole(ConfigurationContent.OfRepository(repository with { CipherPass = null }, read));
+            : ConfigurationContent.Whole(
+                ConfigurationContent.OfRepository(repository with { CipherPass = null }, read));
         var files = new RepositoryFiles(node, user, repository.Number, OptionsIn(text));
         return await files.HasStanzaAsync(Stanza, cancellation).ConfigureAwait(false)
             ? files

@@ -94,7 +94,7 @@ public sealed class DrException : Exception
         };
     }
 
-    /// <summary>Gives an id, and what was being done, to an exception that no part of the engine has expected.</summary>
+    /// <summary>Gives an id, and what was being done, to an exception that the engine has not expected.</summary>
     public static DrException Unexpected(string tried, Exception cause) =>
         cause is IOException or UnauthorizedAccessException
         ? LocalOperationFailed(tried, cause)

@@ -186,7 +186,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     }
 
     /// <summary>
-    /// Connects to one server as a backup does. <c>check</c> takes no lock, and would switch a WAL segment only after it
+    /// Connects to one server as a backup does. <c>check</c> takes no lock, and would switch WAL only after it
     /// has read the repositories. So it gets a first repository that cannot exist, and always ends with an error.
     /// </summary>
     /// <param name="text">The configuration.</param>

@@ -58,7 +58,7 @@ public abstract class BackupStore<T>(NodeSet nodes, IReadOnlyList<string> copies
         return (StoredBackups.NewestFirst(files), failures);
     }
 
-    /// <summary>Copies a file of this machine to all nodes, and then to all repositories. Each copy is verified.</summary>
+    /// <summary>Copies a file of this machine to all nodes and then all repositories. Each copy is verified.</summary>
     public async Task<IReadOnlyList<(string Node, string Path, DrException? Failure)>> CopyAsync(
         string file, string sha256, ChangePermit permit, CancellationToken cancellation)
     {

@@ -1,7 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The topology's folder, as it came back from a repository.</summary>
-[TypeData(nameof(Path), nameof(CreatedAt), nameof(ToSupply), nameof(Hosts))]
+[TypeData(nameof(Path), nameof(CreatedAt), nameof(ToSupply), nameof(Hosts), SerializationDepth = 2)]
 public sealed record DrManagementHost
 {
     /// <summary>The topology file.</summary>

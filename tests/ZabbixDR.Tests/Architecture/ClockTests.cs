@@ -24,11 +24,12 @@ public sealed class ClockTests
     [Fact]
     public void Only_Poll_waits_for_a_condition()
     {
-        // The others pause once, race a timer against an answer, or retry a failed step (RunExecutor).
+        // The others pause once, race a timer against an answer, send a heartbeat, or retry a failed step.
         string[] allowed =
         [
-            "Deadline", "Deadline", "PatroniClient", "Poll", "RunExecutor", "SeparateReads", "ServerProgress",
-            "SilentHost", "SilentHost", "SpareChannel", "StartServices", "UndoConfiguration", "UnitOutput",
+            "Deadline", "Deadline", "PatroniClient", "Poll", "ProcessPipes", "RunExecutor", "SeparateReads",
+            "ServerProgress", "SilentHost", "SilentHost", "SpareChannel", "StartServices", "UndoConfiguration",
+            "UnitOutput",
         ];
 
         var pausing = Staged.Engine.Calls

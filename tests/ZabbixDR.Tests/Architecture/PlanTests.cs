@@ -69,10 +69,10 @@ public sealed class PlanTests
     public void Only_the_state_tells_a_plan_the_servers_roles_and_the_quorum()
     {
         // The client of etcd chooses by the state's rule. The divergence of a standby needs a primary's live timeline.
-        // The leftovers of runs are a part of the state.
+        // The leftovers of runs are a part of the state. Of a fenced node, any answer counts, and no role.
         static bool IsFollowed(MethodDefinition method) => Owner(method) is var type
             && type.Namespace != $"{Root}.Observation"
-            && type.Name is not ("EtcdMembership" or "StandbyDivergence" or "ReadLeftovers");
+            && type.Name is not ("EtcdMembership" or "StandbyDivergence" or "ReadLeftovers" or "FencedNodes");
 
         Assert.Empty(Entries.SelectMany(entry => Breaches(entry, IsFollowed, one => s_questions.Contains(Name(one)))));
     }

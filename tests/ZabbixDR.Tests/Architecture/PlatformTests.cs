@@ -7,6 +7,8 @@ public sealed class PlatformTests
     // which GetFileName does correctly on every platform.
     private static readonly string[] s_local =
     [
+        "CopiesInRepository", "PrivateFolder", "RebuildNeeds", "RestoreManagementHost", "SealedCopy", "SnapshotStore",
+        "TopologyCopy",
         "AppendedLine", "ArchiveReader", "ConfigurationArchiveFile", "ConfigurationArchives", "ConfigurationRetention",
         "ArchiveStore", "BackupStore`1", "StoredBackups", "CopySeed", "DiscoverPatroni", "DiscoveredDeployment",
         "DraftDefaults", "DurableFile", "EtcdRestorePlan", "EtcdSnapshotCopies", "ExportReport", "ExportRunbook",

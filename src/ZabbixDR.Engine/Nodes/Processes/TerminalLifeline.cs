@@ -54,6 +54,7 @@ internal static class TerminalLifeline
 
     private static string[] Through(string script, IReadOnlyList<string> arguments) =>
     [
-        "sh", "-c", Decoding, "zabbixdr", "sh", "-c", script, "zabbixdr", $"{ShellQuoting.Quote(arguments)}; {Encoding}",
+        "sh", "-c", Decoding, "zabbixdr", "sh", "-c", script, "zabbixdr",
+        $"{ShellQuoting.Quote(arguments)}; {Encoding}",
     ];
 }

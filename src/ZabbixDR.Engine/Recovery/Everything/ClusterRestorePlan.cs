@@ -138,8 +138,9 @@ public static class ClusterRestorePlan
         [
             // 1. Stop what the packages have started, apply the systems' settings, move old data aside, and found a
             //    new etcd cluster. All members start together: each waits for a majority.
+            //    None may meet a member of an earlier attempt that still runs.
+            .. PlanSteps.InParallel(facts.Units.Select(one => HostFilesPlan.Fence(one.Node, one.Unit, run))),
             .. PlanSteps.InParallel([
-                .. facts.Units.Select(service => HostFilesPlan.Fence(service.Node, service.Unit, run)),
                 .. facts.SystemSettings.Select(host => ApplySystemSettings.OnNewHost(host.Node, host.Settings, run)),
                 .. facts.Members.SelectMany(DataOnNewHost.MoveAside),
                 .. Start(node => !node.Definition.Roles.Contains(NodeRole.Postgres)),

@@ -81,7 +81,7 @@ internal sealed record ClusterToRestore(
         var search = request.Search(target.Node.Name);
         var (path, loss) = await FindPathAsync(deployment, search, cancellation).ConfigureAwait(false);
         var room = RoomToRecover.Of(path.Set);
-        var hasData = await Task.WhenAll(servers.Select(server => server.RequireFillableAsync(room, cancellation)))
+        var hasData = await Task.WhenAll(servers.Select(server => RequireFillableAsync(server, room, cancellation)))
             .ConfigureAwait(false);
         var members = await Task.WhenAll(hosts.Where(host => host.Node.Definition.Roles.Contains(NodeRole.Etcd))
             .Select(host => ReadMemberAsync(host, run, cancellation))).ConfigureAwait(false);
@@ -109,6 +109,20 @@ internal sealed record ClusterToRestore(
             StopsAtGap = request.StopAtWalGap
                 && (request.Repository is not null || deployment.Topology.PgBackRest!.Repositories.Count() == 1),
         };
+    }
+
+    // What a first attempt has restored may fill the disk, or lie in a directory that cannot be renamed.
+    private static async Task<bool> RequireFillableAsync(ServerToRecover server, long room, CancellationToken stop)
+    {
+        try
+        {
+            return await server.RequireFillableAsync(room, stop).ConfigureAwait(false);
+        }
+        catch (DrException failure) when (failure.Id is "DataDirectoryUnfit" or "DataRoomMissing")
+        {
+            throw failure.With($"If {server.DataDirectory} has only what a failed rebuild has restored, empty it, and "
+                + "the folders that it links to. Then repeat the command.");
+        }
     }
 
     private static IReadOnlyList<SystemSetting> SettingsOf(NewHost host) =>

@@ -2,8 +2,6 @@ using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Recovery.Everything;
-using ZabbixDR.Engine.Snapshots;
-using ZabbixDR.Pipeline;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
 
@@ -84,7 +82,7 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
 
     /// <summary>Label of the backup set. Default: the last one before the target.</summary>
     [Parameter]
-    [Form(TextForm.BackupLabel)]
+    [ArgumentCompleter(typeof(SeenCompleter<PgBackRestBackup>)), Form(TextForm.BackupLabel)]
     public string? BackupSet { get; set; }
 
     /// <summary>
@@ -150,11 +148,6 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
         }
 
         var archives = await FindArchivesAsync(ArchivePath, Deployment.Nodes.All, cancellation, before: request.Time);
-        if (request.Time is not null && ArchivePath is null)
-        {
-            var names = string.Join(", ", archives.Select(archive => Path.GetFileName(archive.Path)));
-            Say($"The configuration is the last one before the target: {names}.");
-        }
 
         var hostFiles = new HostFilesRequest(ArchiveOfNodes.ByNode(archives)) { AdmitNewAddress = AdmitNewAddress };
         var files = await HostFilesPlan.MakeAsync(Deployment, hostFiles, cancellation);
@@ -184,18 +177,4 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
     }
 
     private DateTimeOffset Parse(string time) => Engine.Recovery.Targets.TargetTime.Parse(time, TimeZone);
-
-    private async Task FetchSnapshotAsync(DateTimeOffset? before, CancellationToken cancellation)
-    {
-        if (Deployment.Topology.Etcd!.SnapshotDirectory is { } directory
-            && (PlansOnly.IsOn || !Confirmation.IsWhatIf(MyInvocation, GetVariableValue)))
-        {
-            using var progress = Progress("Looking for an etcd snapshot in the repositories");
-            var store = new SnapshotStore(Deployment, directory, progress);
-            foreach (var failure in await store.FetchNewestAsync(before, cancellation))
-            {
-                WriteWarning(failure.Message);
-            }
-        }
-    }
 }

@@ -31,7 +31,7 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
     public SwitchParameter RenameNewHost { get; set; }
 
     /// <summary>Label of the backup set for the copy. Default: the last one before the transaction.</summary>
-    [Parameter, Form(TextForm.BackupLabel)]
+    [Parameter, ArgumentCompleter(typeof(SeenCompleter<PgBackRestBackup>)), Form(TextForm.BackupLabel)]
     public string? BackupSet { get; set; }
 
     /// <summary>Number of the repository. Default: the one that reaches furthest.</summary>

@@ -1,7 +1,5 @@
 using System.Collections;
 using System.Management.Automation;
-using System.Net;
-using System.Security;
 using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
@@ -111,7 +109,7 @@ public sealed partial class RestoreDrManagementHostCommand : AccessCmdlet
     protected override async Task EndAsync(CancellationToken cancellation)
     {
         _session = Login.With(null, AcceptNewHostKey, MyInvocation.MyCommand.Name);
-        var key = Read(Key, "the key", cancellation);
+        var key = GivenSecret.Read(_session, FileSystemPath, Key, "the key", cancellation);
         var request = new ManagementHostRequest(FileSystemPath(Directory), FromNode, Access, Options(cancellation), key)
         {
             SshPort = SshPort,
@@ -142,7 +140,7 @@ public sealed partial class RestoreDrManagementHostCommand : AccessCmdlet
         foreach (DictionaryEntry option in RepositoryOption)
         {
             var name = Prefix().Replace($"{option.Key}".ToLowerInvariant(), "");
-            options[name] = Read(option.Value, name, cancellation);
+            options[name] = GivenSecret.Read(_session!, FileSystemPath, option.Value, name, cancellation);
         }
 
         options["path"] = new(RepositoryPath);
@@ -152,25 +150,6 @@ public sealed partial class RestoreDrManagementHostCommand : AccessCmdlet
         }
 
         return options;
-    }
-
-    private Secret Read(object? given, string purpose, CancellationToken cancellation)
-    {
-        var value = given is PSObject wrapped ? wrapped.BaseObject : given;
-        SecretReference? reference = $"{value}".Split(':', 2) switch
-        {
-            ["file", var path] => new(SecretSource.File, FileSystemPath(path)),
-            ["env", var name] => new(SecretSource.Env, name),
-            ["vault", var name] => new(SecretSource.Vault, name),
-            _ => null,
-        };
-        return value switch
-        {
-            _ when reference is not null => _session!.Secrets.Read(reference, purpose, cancellation),
-            SecureString secure => new(new NetworkCredential("", secure).Password),
-            bool flag => new(flag ? "y" : "n"),
-            _ => new($"{value}"),
-        };
     }
 
     [GeneratedRegex("^repo[0-9]*-")]

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
+using ZabbixDR.Engine.Snapshots;
 
 namespace ZabbixDR.Pipeline.Cmdlets;
 
@@ -30,6 +31,12 @@ public abstract class ArchiveCmdlet : DeploymentCmdlet
         var archives = path is null
             ? await own.FindNewestAsync(nodes, cancellation, before)
             : [await own.ChooseAsync(await FetchAsync(path, cancellation), nodes, needsAll, cancellation)];
+        if (before is not null && path is null)
+        {
+            var names = string.Join(", ", archives.Select(archive => Path.GetFileName(archive.Path)));
+            Say($"The configuration is the last one before the target: {names}.");
+        }
+
         foreach (var archive in archives)
         {
             foreach (var notice in await own.DescribeAsync(archive, cancellation))
@@ -73,4 +80,18 @@ public abstract class ArchiveCmdlet : DeploymentCmdlet
     private string Directory() => Confirmation.IsWhatIf(MyInvocation, GetVariableValue) && !PlansOnly.IsOn
         ? (_temporary ??= System.IO.Directory.CreateTempSubdirectory("zabbixdr-")).FullName
         : Deployment.Configuration.Directory();
+
+    private protected async Task FetchSnapshotAsync(DateTimeOffset? before, CancellationToken cancellation)
+    {
+        if (Deployment.Topology.Etcd!.SnapshotDirectory is { } directory
+            && (PlansOnly.IsOn || !Confirmation.IsWhatIf(MyInvocation, GetVariableValue)))
+        {
+            using var progress = Progress("Looking for an etcd snapshot in the repositories");
+            var store = new SnapshotStore(Deployment, directory, progress);
+            foreach (var failure in await store.FetchNewestAsync(before, cancellation))
+            {
+                WriteWarning(failure.Message);
+            }
+        }
+    }
 }

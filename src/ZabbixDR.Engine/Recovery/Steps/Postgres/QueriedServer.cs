@@ -7,7 +7,7 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 /// <summary>
-/// The recovered server or the one in use, for the queries of a step. A superuser reads only the catalog. All other tables
+/// The recovered server or the one in use, for the queries of a step. A superuser reads only the catalog. Other tables
 /// are read as their owner, whose functions may run.
 /// </summary>
 /// <param name="Node">The server's node.</param>
