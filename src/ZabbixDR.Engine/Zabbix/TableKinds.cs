@@ -27,7 +27,7 @@ internal static partial class TableKinds
     [
         "hosts", "hosts_groups", "hosts_templates", "hstgrp", "group_prototype", "interface", "items", "triggers",
         "trigger_rtdata", "functions", "item_preproc", "graphs", "graphs_items", "httptest", "problem", "changelog",
-        Tasks, "ids", "actions", "dbversion",
+        Tasks, "ids", "actions", "dbversion", "item_discovery", "host_discovery",
     ];
 
     /// <summary>The lines of a script that set psql's variables unsearched, recorded and usual.</summary>

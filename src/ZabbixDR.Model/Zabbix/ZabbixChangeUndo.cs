@@ -9,6 +9,9 @@ public sealed record ZabbixChangeUndo
     /// <summary>What was done, such as "enable 3 hosts: web01, web02, web03"; empty if it was undone already.</summary>
     public required IReadOnlyList<string> Actions { get => field.Listed(); init; }
 
+    /// <summary>The technical names of the hosts and templates whose configuration was written.</summary>
+    public IReadOnlyList<string> Hosts { get => field.Listed(); init; } = [];
+
     /// <summary>The number of deleted rows that are back.</summary>
     public required long Restored { get; init; }
 

@@ -63,7 +63,7 @@ internal sealed class SampleChange(PlainPostgres postgres, PostgresSettings live
     public async Task<UndoResult> UndoAsync(bool overwrites = false) =>
         Assert.Single(await UndoAllAsync(overwrites));
 
-    public Task<IReadOnlyList<UndoResult>> UndoAllAsync(bool overwrites = false)
+    public Task<IReadOnlyList<UndoResult>> UndoAllAsync(bool overwrites = false, bool isPreview = false)
     {
         var entry = new ZabbixAuditEntry
         {
@@ -76,7 +76,8 @@ internal sealed class SampleChange(PlainPostgres postgres, PostgresSettings live
             Name = "web01's :xid \\",
             RecordSet = "",
         };
-        return WriteAsync(xid => new ZabbixChange(xid, [new(entry, "")]), new(new()) { Overwrites = overwrites });
+        var options = new UndoOptions(new()) { Overwrites = overwrites, IsPreview = isPreview };
+        return WriteAsync(xid => new ZabbixChange(xid, [new(entry, "")]), options);
     }
 
     public async Task<UndoResult> RestoreHostAsync(string name, bool renames = false) => Assert.Single(await WriteAsync(
@@ -106,7 +107,11 @@ internal sealed class SampleChange(PlainPostgres postgres, PostgresSettings live
 
         using var transaction = new CopyTransaction(postgres.Node, live, TimeSpan.FromMinutes(2), null);
         var results = await new UndoTransaction(transaction, schema, options).RunAsync(mistakes, default);
-        if (results[^1].Items is [_, ..] items) await MergeAsync((_, _) => ValueSelection.Of(items));
+        if (!options.IsPreview && results[^1].Items is [_, ..] items)
+        {
+            await MergeAsync((_, _) => ValueSelection.Of(items));
+        }
+
         return results;
     }
 

@@ -12,7 +12,7 @@ namespace ZabbixDR.Engine.Lab.Tests.Zabbix;
 /// <summary>The SQL that writes to Zabbix's tables, on the schema of each version.</summary>
 [Collection(EngineLabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "reference")]
-public sealed class ZabbixSqlTests(PlainPostgres postgres) : IClassFixture<PlainPostgres>
+public sealed partial class ZabbixSqlTests(PlainPostgres postgres) : IClassFixture<PlainPostgres>
 {
     private const string DeleteHost =
         """
@@ -407,9 +407,14 @@ public sealed class ZabbixSqlTests(PlainPostgres postgres) : IClassFixture<Plain
         "INSERT INTO hostmacro (hostmacroid, hostid, macro, value) VALUES (2, 11, '{$PORT}', '81')",
         "there is another macro {$PORT} now")]
     [InlineData("UPDATE hosts SET host = 'a' WHERE hostid = 11", "UPDATE hosts SET host = 'web01' WHERE hostid = 12",
-        "another host has the name web01 now")]
+        "host web01 (id 11) would be a duplicate of host web01 (id 12)")]
     [InlineData("UPDATE items SET key_ = 'a' WHERE itemid = 101",
-        "INSERT INTO items (itemid, hostid, key_) VALUES (103, 11, 'load')", "another item has the key load now")]
+        "INSERT INTO items (itemid, hostid, key_) VALUES (103, 11, 'load')", "duplicate of item (id 103)")]
+    [InlineData("DELETE FROM functions; DELETE FROM triggers", """
+        INSERT INTO triggers (triggerid, description, expression) VALUES (202, 'high load', '{302}>5');
+        INSERT INTO functions (functionid, itemid, triggerid, name, parameter) VALUES (302, 101, 202, 'last', '$')
+        """, "trigger high load of host web01 (id 201) would be a duplicate of trigger high load (id 202)")]
+    [InlineData("DELETE FROM rights", "INSERT INTO rights VALUES (2, 7, 3, 1)", "duplicate of rights (id 2)")]
     [InlineData("INSERT INTO hstgrp (groupid, name) VALUES (3, 'New')", "INSERT INTO hosts_groups VALUES (3, 12, 3)",
         "hosts_groups needs group New, which this change added")]
     [InlineData("UPDATE users SET roleid = 3; DELETE FROM user_ugset", "DELETE FROM role WHERE roleid = 1",

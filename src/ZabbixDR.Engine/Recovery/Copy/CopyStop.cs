@@ -13,4 +13,9 @@ internal sealed record CopyStop(RecoveryPath Path, RecoveryTarget Target, params
 {
     /// <summary>The name of the file in the copy's directory that gets the output of a script.</summary>
     public string OutputOf(int script) => $"rows.{Target.Value}.{(Target.IsExclusive ? "before" : "after")}.{script}";
+
+    /// <summary>Whether an open transaction has locked what the scripts read. A promotion ends it.</summary>
+    public bool IsLocked { get; init; }
+
+    public bool SuitsStandby => Scripts.Count > 0 && !IsLocked;
 }

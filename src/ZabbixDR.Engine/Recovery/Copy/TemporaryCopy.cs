@@ -28,7 +28,7 @@ internal sealed record TemporaryCopy(
     /// <summary>Plans the first restore, and verifies that a node has the disk space. Changes nothing.</summary>
     /// <exception cref="DrException">Those of <see cref="CopyPlace.FindAsync"/>.</exception>
     public Task<CopyPlan> PlanAsync(CancellationToken cancellation) =>
-        PlanAsync(Stops, isStandby: Stops[0].Scripts.Count > 0, Request.IsFull, cancellation);
+        PlanAsync(Stops, isStandby: Stops[0].SuitsStandby, Request.IsFull, cancellation);
 
     /// <summary>The parts of a question that say where the copy is made, and how large it is.</summary>
     public static QuestionPart[] Describe(CopyPlan plan)
@@ -74,7 +74,7 @@ internal sealed record TemporaryCopy(
                 return;
             }
 
-            var isStandby = pending[0].Scripts.Count > 0 && failedStandbys < MostFailedStandbys;
+            var isStandby = pending[0].SuitsStandby && failedStandbys < MostFailedStandbys;
             if (failure is not null && plan.LeftOut.MayExplain(failure))
             {
                 (isFull, isStandby) = (true, plan.IsStandby);
@@ -124,7 +124,7 @@ internal sealed record TemporaryCopy(
         }
     }
 
-    private bool Continues(CopyStop previous, CopyStop next) =>
-        ReferenceEquals(CopySize.SpanOf(Windows, previous.Path), CopySize.SpanOf(Windows, next.Path))
+    private bool Continues(CopyStop previous, CopyStop next) => next.SuitsStandby
+        && ReferenceEquals(CopySize.SpanOf(Windows, previous.Path), CopySize.SpanOf(Windows, next.Path))
         && PgLsn.Parse(next.Path.Set.LsnStart!) - previous.Path.At < LongestDetour;
 }

@@ -55,6 +55,19 @@ internal sealed class UndoConfiguration
         {
             operation.Warn($"Check in Zabbix that the discovered objects are still there. {failure.Finding}.");
         }
+
+        await UnmonitoredHosts.ReportAsync(Writer, [.. results.SelectMany(one => one.Moved)], operation, cancellation)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Makes the copy, and tells what the undo would write.</summary>
+    public async Task<IEnumerable<ZabbixUndoPreview>> PreviewAsync(
+        CopyPlan plan, Operation operation, CancellationToken cancellation)
+    {
+        await Copy.UseAsync(plan, copy => ReadAsync(copy, cancellation), operation, cancellation).ConfigureAwait(false);
+        var results = await WriteAsync(_parts, operation, cancellation).ConfigureAwait(false);
+        operation.Warn(results.SelectMany(result => result.Warnings).Distinct().Select(text => $"Preview: {text}"));
+        return results.SelectMany(result => result.Preview);
     }
 
     private CopyStop[] StopsOf(UndoPart part)
@@ -92,7 +105,7 @@ internal sealed class UndoConfiguration
             await WaitForHousekeeper
                 .RunAsync(Writer.Deployment, includesExpiry: false, operation.Progress, cancellation)
                 .ConfigureAwait(false);
-            operation.Show("Restoring the configuration");
+            operation.Show(_source.Options.IsPreview ? "Comparing the configuration" : "Restoring the configuration");
             using var transaction = await Writer.OpenAsync(_source.Options.Copy.TimeLimit, operation, cancellation)
                 .ConfigureAwait(false);
             try

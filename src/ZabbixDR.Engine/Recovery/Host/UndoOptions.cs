@@ -9,6 +9,9 @@ public sealed record UndoOptions(CopyRequest Copy)
     /// <summary>Whether a later change of the same field is overwritten.</summary>
     public bool Overwrites { get; init; }
 
+    /// <summary>Whether the undo is rolled back, and only shown.</summary>
+    public bool IsPreview { get; init; }
+
     /// <summary>Whether a new host gives up the technical name of one that comes back.</summary>
     public bool RenamesNewHost { get; init; }
 

@@ -8,6 +8,14 @@ internal sealed record UndoResult
 
     public IReadOnlyList<string> Hosts { get; init; } = [];
 
+    /// <summary>The hosts and templates that the written rows belong to.</summary>
+    public IReadOnlyList<string> Owners { get; init; } = [];
+
+    /// <summary>The ids of the hosts that are back, or that have another proxy.</summary>
+    public IReadOnlyList<long> Moved { get; init; } = [];
+
+    public IReadOnlyList<ZabbixUndoPreview> Preview { get; init; } = [];
+
     public IReadOnlyList<string> Relinked { get; init; } = [];
 
     /// <summary>The new names of the hosts that have made way, by their ids.</summary>

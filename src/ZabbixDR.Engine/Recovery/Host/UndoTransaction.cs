@@ -13,7 +13,8 @@ namespace ZabbixDR.Engine.Recovery.Host;
 internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema schema, UndoOptions options)
 {
     private static readonly string s_begin =
-        EmbeddedText.Read("begin-undo.sql") + TableKinds.SetVariables + EmbeddedText.Read("describe-schema.sql");
+        EmbeddedText.Read("begin-undo.sql") + TableKinds.SetVariables + EmbeddedText.Read("describe-schema.sql")
+        + EmbeddedText.Read("label-rows.sql") + EmbeddedText.Read("unique-rules.sql");
 
     private static readonly string s_pauseDiscovery = EmbeddedText.Read("pause-discovery.sql");
     private static readonly string s_lockTables = EmbeddedText.Read("lock-tables.sql");
@@ -25,7 +26,11 @@ internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema 
     private static readonly string s_addTasks = EmbeddedText.Read("add-tasks.sql");
     private static readonly string s_logUndo = OwnerFunctions.ReadWith("log-undo.sql");
     private static readonly string s_restoreDeleted = EmbeddedText.Read("restore-deleted.sql")
-        + OwnerFunctions.ReadWith("restore-rights.sql")
+        + EmbeddedText.Read("find-duplicates.sql");
+
+    private static readonly string s_preview = EmbeddedText.Read("preview-rows.sql");
+
+    private static readonly string s_finish = OwnerFunctions.ReadWith("restore-rights.sql")
             .Replace("@assign-sets@", EmbeddedText.Read("assign-sets.sql"), StringComparison.Ordinal)
         + OwnerFunctions.ReadWith("restore-caches.sql") + EmbeddedText.Read("finish-restore.sql");
 
@@ -40,8 +45,14 @@ internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema 
 
         async Task FillAsync(CancellationToken stop)
         {
-            var begin = $"\\set renames {options.RenamesNewHost}\n{schema.SetVariable}{s_begin}";
-            if (mistakes.Any(one => one.Mistake.IsOfDiscovery) && mistakes.Any(one => !one.Mistake.IsOfDiscovery))
+            var begin = $"\\set renames {options.RenamesNewHost}\n{schema.SetVariable}{s_begin}"
+                + $"\\set is_preview {options.IsPreview}\n";
+            if (options.IsPreview)
+            {
+                // A sequence does not roll back.
+                begin += "\\set has_changelog false\n";
+            }
+            else if (mistakes.Any(one => one.Mistake.IsOfDiscovery) && mistakes.Any(one => !one.Mistake.IsOfDiscovery))
             {
                 begin += s_pauseDiscovery;
             }
@@ -61,7 +72,9 @@ internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema 
                     : await RestoreAsync((HostMistake)mistake, stop).ConfigureAwait(false));
             }
 
-            await transaction.SendAsync(Log(mistakes.Select(one => one.Mistake).Zip(results)), stop)
+            // A preview is the undo itself, so that an older transaction meets the state that the newer ones leave.
+            var undone = mistakes.Select(one => one.Mistake).Zip(results);
+            await transaction.SendAsync(options.IsPreview ? "ROLLBACK AND CHAIN;\n" : Log(undone), stop)
                 .ConfigureAwait(false);
         }
     }
@@ -80,8 +93,9 @@ internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema 
     {
         var losses = await transaction.AskAsync<HostMistake.Loss>(s_examineDeleted, cancellation).ConfigureAwait(false);
         var (wanted, others, isEverything) = mistake.Choose(losses);
-        var script = Choose(wanted, others, isEverything) + s_restoreDeleted;
-        var result = (await transaction.AskAsync<UndoResult>(script, cancellation).ConfigureAwait(false))[^1];
+        await RequireClearAsync(mistake, Choose(wanted, others, isEverything) + s_restoreDeleted, cancellation)
+            .ConfigureAwait(false);
+        var result = await FinishAsync(mistake, cancellation).ConfigureAwait(false);
         return mistake.StillDeleted(losses, others) is { } warning ? result.With(warning) : result;
     }
 
@@ -106,24 +120,40 @@ internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema 
         await transaction.AskAsync(s_examineDeleted, cancellation).ConfigureAwait(false);
         var conflicts = await transaction
             .AskAsync<string>(Choose([], [], isEverything: true) + s_findConflicts, cancellation).ConfigureAwait(false);
-        if (conflicts.Count > 0 && !options.Overwrites)
+        if (conflicts.Count > 0 && !options.Overwrites && !options.IsPreview)
         {
             throw ChangeErrors.ChangeConflicts(change.Xid, conflicts);
         }
 
-        if (await transaction.AskAsync<string>(s_revertRows, cancellation).ConfigureAwait(false) is [_, ..] obstacles)
-        {
-            throw ChangeErrors.ChangeBlocked(change.Xid, obstacles);
-        }
-
-        var result = (await transaction.AskAsync<UndoResult>(s_restoreDeleted + s_addTasks, cancellation)
-            .ConfigureAwait(false))[^1];
+        await RequireClearAsync(change, s_revertRows, cancellation).ConfigureAwait(false);
+        await RequireClearAsync(change, s_restoreDeleted, cancellation).ConfigureAwait(false);
+        var result = await FinishAsync(change, cancellation).ConfigureAwait(false);
         return (result.Rows, conflicts.Count) switch
         {
+            _ when result.Preview is [_, ..] => result,
             (0, _) => result.With($"Transaction {change.Xid} is undone already. Its configuration was not changed."),
             (_, > 0) => result.With($"Later changes that were overwritten: {NameList.Of(conflicts, most: 20)}."),
             _ => result,
         };
+    }
+
+    private async Task RequireClearAsync(IMistake mistake, string script, CancellationToken cancellation)
+    {
+        var obstacles = await transaction.AskAsync<string>(script, cancellation).ConfigureAwait(false);
+        if (obstacles.Count > 0 && !options.IsPreview)
+        {
+            throw ChangeErrors.ChangeBlocked(mistake.Xid, obstacles);
+        }
+    }
+
+    private async Task<UndoResult> FinishAsync(IMistake mistake, CancellationToken cancellation)
+    {
+        var script = mistake is ZabbixChange && !options.IsPreview ? s_finish + s_addTasks : s_finish;
+        var result = (await transaction.AskAsync<UndoResult>(script, cancellation).ConfigureAwait(false))[^1];
+        var rows = options.IsPreview
+            ? await transaction.AskAsync<ZabbixUndoPreview>(s_preview, cancellation).ConfigureAwait(false)
+            : [];
+        return result with { Preview = [.. rows.Select(row => row with { Transaction = mistake.Xid })] };
     }
 
     private static string Choose(int[] wanted, int[] others, bool isEverything) =>

@@ -36,6 +36,26 @@ public sealed class ZabbixUndo<T>
     /// <summary>Whether values were written that the value cache of a running server does not know.</summary>
     public bool HasAddedValues => _parts.Any(part => part.ValuesAdded > 0);
 
+    /// <summary>Why an undo without configuration has written no value; null for any other.</summary>
+    public string? WhyNothing => (_configuration, HasAddedValues, _parts.Sum(part => part.ValuesFound)) switch
+    {
+        (not null, _, _) or (_, true, _) => null,
+        (_, _, 0) => "Nothing came back: the copy has no values that these transactions have affected. To find "
+            + "deletions of values: Find-PgRecoveryTarget -After 1d -Table history*, trends*",
+        (_, _, var found) => $"Nothing came back: production has the {found} values of the copy already, except those "
+            + "that a warning names.",
+    };
+
+    /// <summary>Tells what the undo would write. Values are not compared: that needs the large copy.</summary>
+    public async Task<IReadOnlyList<ZabbixUndoPreview>> PreviewAsync(Operation operation, CancellationToken stop) =>
+    [
+        .. _configuration is null
+            ? []
+            : await _configuration.PreviewAsync(_plan, operation, stop).ConfigureAwait(false),
+        .. _parts.Where(part => part.Values is not null)
+            .Select(part => new ZabbixUndoPreview { Transaction = part.Mistake.Xid, Object = "missing values" }),
+    ];
+
     /// <summary>Undoes all transactions in the configuration, or changes nothing.</summary>
     /// <returns>Whether it is back, and values are to follow.</returns>
     /// <exception cref="DrException">Those of <see cref="TemporaryCopy"/>, <see cref="UndoTransaction"/>.</exception>
@@ -87,6 +107,14 @@ public sealed class ZabbixUndo<T>
             : $"afterwards, if any are missing: a copy of up to {ByteSize.ToText(_plan.Path.Set.DatabaseSize)}";
         var isSecond = _configuration is not null && (mayHaveValues || _values.IsNeeded);
         Question = ask([.. TemporaryCopy.Describe(_plan), new("Values", isSecond ? [values] : [])]);
+        if (_source.Options.IsPreview)
+        {
+            Question = new($"Preview: {Question.Text}", "Make the copy for it?")
+            {
+                Parts = [.. TemporaryCopy.Describe(_plan), new("Writes", "nothing to Zabbix's database")],
+            };
+        }
+
         _elapsed = clock.Elapsed;
         return this;
     }

@@ -161,6 +161,13 @@ SELECT jsonb_build_object(
             FROM new_rows JOIN unnest('{host, item, trigger, graph}'::text[]) kind ON relname = kind || 's'
             WHERE (content->>'flags')::int & 4 = 4 GROUP BY kind) kinds (kind, ids)),
     'Hosts', (SELECT coalesce(jsonb_agg(host ORDER BY host), '[]') FROM back),
+    'Owners', (
+        SELECT coalesce(jsonb_agg(DISTINCT host), '[]') FROM restored, pg_temp.host_of(content) host
+        WHERE :is_whole AND host !~ '\{#' AND relname !~ :'recorded'),
+    'Moved', (
+        SELECT coalesce(jsonb_agg(content->'hostid'), '[]') FROM (
+            SELECT content FROM new_rows WHERE relname = 'hosts'
+            UNION SELECT key FROM fields WHERE relname = 'hosts' AND name ~ '^(proxy|monitored_by)') hosts),
     'Relinked', (
         SELECT coalesce(jsonb_agg(DISTINCT host), '[]') FROM linked WHERE host NOT IN (SELECT host FROM back)),
     'Rows', (SELECT count(*) FROM restored) - (SELECT count(*) FROM renamed),

@@ -29,7 +29,7 @@ SELECT format($$
     SELECT $$, name_upper = upper(left(now.name, 100) || '-new-' || hostid)$$
     FROM pg_attribute WHERE attrelid = format('%I.hosts', :'schema')::regclass AND attname = 'name_upper')) \gexec
 \endif
-SELECT format('DO %L', format('BEGIN RAISE EXCEPTION ''%%'', %L; END', problem)) FROM (
+INSERT INTO obstacles (
     SELECT format('There is a new host with the name %s. Add -RenameNewHost, or rename it, and try again.', host)
     FROM back JOIN :"schema".hosts now USING (host) WHERE now.flags & 2 = 0 AND (now.status IN (5, 6)) = is_proxy
     UNION ALL SELECT format('There is a new host with the visible name %s. Rename it, and try again.', name)
@@ -54,7 +54,9 @@ SELECT format('DO %L', format('BEGIN RAISE EXCEPTION ''%%'', %L; END', problem))
         FROM deleted JOIN chosen USING (id) WHERE relname = 'items' AND is_there
     ) old (itemid, templateid, owner) JOIN :"schema".items now USING (itemid) JOIN :"schema".hosts USING (hostid)
     WHERE now.templateid <> old.templateid OR now.hostid <> old.owner
-) refused (problem) LIMIT 1 \gexec
+);
+SELECT format('DO %L', format('BEGIN RAISE EXCEPTION ''%%'', %L; END', obstacle))
+FROM obstacles WHERE NOT :is_preview LIMIT 1 \gexec
 
 -- Parents come first.
 SELECT format(
@@ -88,11 +90,13 @@ ANALYZE restored;
 
 -- The server does not check foreign keys now.
 SELECT lookup FROM keys \gexec
-SELECT format('DO %L', format('BEGIN RAISE EXCEPTION ''%%'', %L; END', format(
+INSERT INTO obstacles SELECT format(
     'A row of %s needs the row of %s that is gone: %s. Bring it back first: restore the host that had it, or '
         || 'restore the table under a new name (Restore-PgTable with -NewName) and copy the row.',
     child, parent,
-    (SELECT string_agg(format('%s %s', own, value->>other), ', ') FROM unnest(columns, targets) pair (own, other)))))
+    (SELECT string_agg(format('%s %s', own, value->>other), ', ') FROM unnest(columns, targets) pair (own, other)))
 FROM refs JOIN keys USING (key) JOIN deleted USING (id)
 WHERE NOT refs.is_there AND (NOT deleted.is_there OR refs.kind IN ('reset', 'axis')
-    OR (id, columns[1]) IN (SELECT id, name FROM changes)) LIMIT 1 \gexec
+    OR (id, columns[1]) IN (SELECT id, name FROM changes)) AND NOT EXISTS (TABLE obstacles) LIMIT 1;
+SELECT format('DO %L', format('BEGIN RAISE EXCEPTION ''%%'', %L; END', obstacle))
+FROM obstacles WHERE NOT :is_preview LIMIT 1 \gexec

@@ -62,7 +62,7 @@ namespace ZabbixDR.Commands.Recovery;
 [Cmdlet(
     VerbsData.Restore, "ZabbixHost",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = "Name")]
-[OutputType(typeof(ZabbixHostRestore))]
+[OutputType(typeof(ZabbixHostRestore), typeof(ZabbixUndoPreview))]
 public sealed class RestoreZabbixHostCommand : ZabbixUndoCmdlet
 {
     private readonly List<string> _names = [];

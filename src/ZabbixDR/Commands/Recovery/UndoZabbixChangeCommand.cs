@@ -50,7 +50,7 @@ namespace ZabbixDR.Commands.Recovery;
 [Cmdlet(
     VerbsCommon.Undo, "ZabbixChange",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = "Transaction")]
-[OutputType(typeof(ZabbixChangeUndo))]
+[OutputType(typeof(ZabbixChangeUndo), typeof(ZabbixUndoPreview))]
 public sealed class UndoZabbixChangeCommand : ZabbixUndoCmdlet
 {
     private readonly List<ChangeTarget> _targets = [];

@@ -24,6 +24,13 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
     public SwitchParameter ValuesOnly { get; set; }
 
     /// <summary>
+    /// Makes the copy, writes nothing, and returns what would change: each field with its present value and the one
+    /// that would come back, and the conflicts. Secrets are masked.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter Preview { get; set; }
+
+    /// <summary>
     /// Renames a new host that has the technical name of one that comes back, as after autoregistration. It becomes
     /// NAME-new-ID in the same transaction, and keeps its items and values.
     /// </summary>
@@ -57,7 +64,7 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
     /// <summary>
     /// Number of processes for the restore of the copy, and for pg_amcheck in a drill, 1 to 999. Default: 1.
     /// </summary>
-    [Parameter, ValidateRange(1, 999)]
+    [Parameter, Alias("P", "Pr"), ValidateRange(1, 999)]
     public int Processes { get; set; } = 1;
 
     /// <summary>
@@ -86,6 +93,7 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
         ICopyParameters.Apply(this, new CopyRequest { IsFull = FullCopy, Set = BackupSet, Repository = Repository }))
     {
         SkipsValues = SkipValues,
+        IsPreview = Preview,
         IsValuesOnly = ValuesOnly,
         RenamesNewHost = RenameNewHost,
     };
@@ -95,6 +103,12 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
     {
         using var progress = Progress(activity);
         var operation = new Operation(permit, progress, Messages());
+        if (Preview)
+        {
+            WriteObject(await undo.PreviewAsync(operation, cancellation), enumerateCollection: true);
+            return;
+        }
+
         if (await undo.RestoreConfigurationAsync(operation, cancellation))
         {
             Say("The configuration is back. The missing values are restored next. If you interrupt that, "
@@ -107,6 +121,10 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
         {
             Say("Graphs show the restored values now. Triggers and calculated items read the server's value cache. "
                 + "If they need these values, restart the active Zabbix server.");
+        }
+        else if (undo.WhyNothing is { } why)
+        {
+            Say(why);
         }
 
         WriteFailuresLast(failure is null ? [] : [failure]);

@@ -44,6 +44,8 @@ internal sealed class DescribeChanges(ZabbixWriter writer, UndoOptions options, 
                 var change = new DiscoveryDeletions(writer.Tables).DeletedOnlyDiscovered(found)
                     ? one.Change with { IsOfDiscovery = true }
                     : one.Change;
+                var tables = (found?.Changes ?? []).Select(writer.Tables.NameOf).OfType<string>();
+                change = change with { Tables = [.. tables.Where(TableKinds.IsConfiguration).Distinct()] };
                 parts.Add(new(change, path) { HasConfiguration = hasConfiguration, Values = ValuesOf(one) });
             }
         }
@@ -73,7 +75,7 @@ internal sealed class DescribeChanges(ZabbixWriter writer, UndoOptions options, 
     private static bool HasConfiguration(Logged one) => (one.Change, one.Target.Found) switch
     {
         (_, { IsPartial: false } found)
-            when found.Changes.All(change => TableKinds.IsUnsearched(change.Table.Split('.')[^1])) => false,
+            when DeletedValues.IsWithoutConfiguration(found) => false,
         ({ OnlyCreated: { } what }, _) => throw ChangeErrors.ChangeOnlyCreates(one.Change.Xid, what),
         ({ Entries: [] }, { IsDestructive: true } or { Housekeeping: not PgHousekeeping.None }) => false,
         ({ Entries: [] }, _) => !one.HasEntries,
@@ -87,10 +89,13 @@ internal sealed class DescribeChanges(ZabbixWriter writer, UndoOptions options, 
         var tables = found is { IsPartial: false } && deleted.Count > 0
             ? DeletedValues.TablesOf([found], writer.Tables)
             : null;
+        var files = DeletedValues.DroppedChunks(found, writer.Tables);
         return options switch
         {
             { SkipsValues: true } => null,
-            { Items: [_, ..] items } => ValueSelection.Of(items),
+            { Items: [_, ..] items } =>
+                ValueSelection.Of(items) with { MakesChunks = true, IsOfDrop = files is not [] },
+            _ when files is not [] => ValueSelection.Dropped(files),
             _ when one.Change.Cleared is [_, ..] cleared =>
                 ValueSelection.Of(cleared.Select(item => item.Entry.ResourceId ?? 0)) with { Tables = tables },
             _ when deleted.Count > 0 && !HasConfiguration(one) =>

@@ -58,6 +58,11 @@ public static class UndoChange
         UndoSource source, List<ZabbixChange> changes, CancellationToken cancellation)
     {
         var (writer, options, _) = source;
+        if (options.IsPreview)
+        {
+            return new("Renames");
+        }
+
         if (!options.Overwrites)
         {
             await LaterChanges.RequireNoneAsync(writer, changes, cancellation).ConfigureAwait(false);
@@ -110,11 +115,13 @@ public static class UndoChange
         // Thirty deletions of one host each read as one deletion of thirty hosts.
         var together = changes.GroupBy(change => change.Entries.Count == 0)
             .Select(same => new ZabbixChange(0, [.. same.SelectMany(change => change.Entries)])).ToList();
-        var actions = together.SelectMany(change => change.Actions)
+        var actions = ZabbixChange.ActionsOf(changes)
             .Union(parts.Where(part => !part.HasConfiguration).SelectMany(ActionsOf));
         var access = together.SelectMany(change => change.Access).Select(who => $"works again: {who}");
         var details = parts.Select(
-            part => $"{part.Mistake.Xid}, at {part.Path.CommittedAt:u}: {string.Join("; ", ActionsOf(part))}");
+            part => $"{part.Mistake.Xid}, at {part.Path.CommittedAt:u}: "
+                + string.Join(
+                    "; ", part.HasConfiguration ? ZabbixChange.ActionsOf([ChangeOf(part)]) : ActionsOf(part)));
         var essentials = changes.Count == 0
             ? QuestionPart.Essentials("nothing", "all other values", PlanOutline.NoDowntime, "none: added values stay")
             : QuestionPart.Essentials(
@@ -126,7 +133,7 @@ public static class UndoChange
             Parts =
             [
                 new("Does", [.. actions]) { Lines = 7 },
-                new("Beware", [.. access, .. UndoWarnings.OfStoragePeriod(parts)]),
+                new("Beware", [.. access, .. UndoWarnings.OfStoragePeriod(parts), .. UndoWarnings.OfChunks(parts)]),
                 .. copy,
                 .. essentials,
             ],
@@ -145,6 +152,7 @@ public static class UndoChange
         Restored = part.Result.Rows - part.Result.Reverted - part.Result.Removed,
         Reverted = part.Result.Reverted,
         Removed = part.Result.Removed,
+        Hosts = part.Result.Owners,
         Renamed = [.. part.Result.Renamed.Values],
         Values = part.ValuesFound,
         ValuesAdded = part.ValuesAdded,

@@ -38,4 +38,9 @@ internal static class UndoWarnings
         && !parts.Any(part => part.IsOfHousekeeper)
             ? ["if the housekeeper has run since, pipe in its transactions too, or values may stay deleted"]
             : [];
+
+    public static IEnumerable<string> OfChunks(IReadOnlyList<UndoPart> parts) =>
+        parts.Any(part => part.Values?.IsOfDrop is true)
+            ? ["dropped chunks come back uncompressed, and the primary needs twice that disk space meanwhile"]
+            : [];
 }

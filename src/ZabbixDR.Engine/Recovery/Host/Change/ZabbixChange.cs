@@ -9,6 +9,7 @@ internal sealed record ZabbixChange : IMistake
 {
     private const int MostLines = 6;
     private const int MostNames = 5;
+    private const string BringBack = "bring back";
 
     /// <param name="xid">The transaction.</param>
     /// <param name="entries">Its entries of the audit log, in their order.</param>
@@ -78,6 +79,30 @@ internal sealed record ZabbixChange : IMistake
         }
     }
 
+    /// <summary>The tables of the configuration that the WAL shows as changed.</summary>
+    public IReadOnlyList<string> Tables { get; init; } = [];
+
+    // A mass update of hosts logs at most their groups, and a link to a template has no entry.
+    private IEnumerable<string> Unexplained => Tables.Where(table => Entries.Count == 0
+        || (table is "host_tag" or "hostmacro" or "host_inventory" or "interface" or "hosts_templates"
+            && !Entries.Any(one => IsOfHost(one) || one.Entry.Resource == ZabbixAuditResource.HostPrototype)));
+
+    /// <summary>
+    /// All that the undo of some changes does. A small screen shows only the first lines. So what overwrites or removes
+    /// comes first, then the main object of each transaction, and then what went with these.
+    /// </summary>
+    public static IEnumerable<string> ActionsOf(IReadOnlyList<ZabbixChange> changes)
+    {
+        var unlogged = changes.Where(change => change.Entries.Count == 0 || change.Unexplained.Any())
+            .GroupBy(change => NameList.Of(change.Unexplained, MostNames), change => $"{change.Xid}")
+            .Select(same => $"set back {(same.Key is "" ? "rows" : $"rows of {same.Key}")} that the audit log does "
+                + $"not explain (transaction {NameList.Of(same, MostNames)})");
+        var logged = changes.SelectMany(change => change.Groups.Select((group, index) => (Group: group, Index: index)))
+            .GroupBy(one => one.Group.Key)
+            .OrderBy(same => (same.Key.Verb == BringBack, same.All(one => one.Index > 0), same.Key.Rank));
+        return unlogged.Concat(logged.Select(same => $"{same.Key.Verb} {Objects(same.SelectMany(one => one.Group))}"));
+    }
+
     /// <summary>Who can log in again afterwards.</summary>
     public IEnumerable<string> Access => Entries.Count == 0
         ? ["a user, a password or an API token, if the change removed one"]
@@ -124,7 +149,7 @@ internal sealed record ZabbixChange : IMistake
 
     private static string VerbOf(DetailedAuditEntry one) => (one.Entry.Action, Fields(one).ToList()) switch
     {
-        (ZabbixAuditAction.Delete, _) => "bring back",
+        (ZabbixAuditAction.Delete, _) => BringBack,
         (ZabbixAuditAction.Add, _) => "remove",
 
         // An enabled object has status 0, but for these two.

@@ -5,28 +5,6 @@ SELECT format('LOCK TABLE %s IN SHARE ROW EXCLUSIVE MODE', relation) FROM tables
 WHERE relname IN (SELECT relname FROM inserted UNION SELECT relname FROM deleted JOIN chosen USING (id))
 ORDER BY number \gexec
 
--- A row as a user knows it.
-CREATE OR REPLACE FUNCTION pg_temp.label(relname text, content jsonb) RETURNS text LANGUAGE sql IMMUTABLE AS $$
-    SELECT concat_ws(' ', CASE relname
-        WHEN 'hosts' THEN CASE content->>'status' WHEN '3' THEN 'template' ELSE 'host' END
-        WHEN 'hstgrp' THEN 'group' WHEN 'usrgrp' THEN 'user group' WHEN 'sysmaps' THEN 'map'
-        WHEN 'hostmacro' THEN 'macro' WHEN 'globalmacro' THEN 'macro' WHEN 'httptest' THEN 'web scenario'
-        WHEN 'drules' THEN 'discovery rule' WHEN 'config' THEN 'the settings' WHEN 'media_type' THEN 'media type'
-        ELSE CASE WHEN relname ~ '^(item|trigger|graph|user|action|maintenance|service|script|setting)s$'
-            THEN left(relname, -1) ELSE relname END END,
-        coalesce(
-            CASE relname WHEN 'users' THEN content->>'username' WHEN 'triggers' THEN content->>'description' END,
-            content->>'host', nullif(content->>'name', ''), content->>'macro', content->>'tag'))
-$$;
-
--- Many hosts have the same macro, tag or item.
-CREATE OR REPLACE TEMP VIEW owners AS SELECT hostid, host, status FROM :"schema".hosts;
-CREATE OR REPLACE FUNCTION pg_temp.full_label(relname text, content jsonb) RETURNS text LANGUAGE sql STABLE AS $$
-    SELECT concat_ws(' of ', pg_temp.label(relname, content), (
-        SELECT pg_temp.label('hosts', to_jsonb(owners.*)) FROM pg_temp.owners
-        WHERE relname <> 'hosts' AND hostid = substring(content->>'hostid', '^[0-9]{1,18}$')::bigint))
-$$;
-
 INSERT INTO present
 SELECT relname, key, NULL::jsonb AS content FROM old_keys WHERE id IN (SELECT id FROM changes)
 UNION ALL SELECT relname, key, NULL FROM inserted;
@@ -55,16 +33,17 @@ SELECT relname, columns[1] AS own, inserted.content->columns[1] AS parent
 FROM inserted JOIN present USING (relname, key) JOIN keys ON child = relname AND kind = 'cascade'
 WHERE present.content IS NULL AND inserted.content->columns[1] <> 'null';
 
-SELECT to_json(conflict) FROM (
-    SELECT format('%s (%s)', label, string_agg(name, ', ' ORDER BY name)) FROM fields
+INSERT INTO conflicts (
+    SELECT format('%s (%s)', label, string_agg(name, ', ' ORDER BY name)), TRUE FROM fields
     WHERE is_conflict AND format('%s.%s', relname, name) !~ :'derived' GROUP BY id, label
     UNION SELECT format(
-        '%s (%s)', pg_temp.full_label(relname, present.content), string_agg(new.key, ', ' ORDER BY new.key))
+        '%s (%s)', pg_temp.full_label(relname, present.content), string_agg(new.key, ', ' ORDER BY new.key)), FALSE
     FROM inserted JOIN present USING (relname, key), jsonb_each(inserted.content) new
     WHERE new.value <> present.content->new.key
         AND format('%s.%s', relname, new.key) !~ ALL (ARRAY[:'runtime', :'derived'])
     GROUP BY relname, inserted.key, present.content
-    UNION SELECT format('%s (replaced)', pg_temp.full_label(relname, content))
+    UNION SELECT format('%s (replaced)', pg_temp.full_label(relname, content)), FALSE
     FROM missing JOIN keys ON child = relname AND kind = 'cascade'
     WHERE (relname, columns[1], content->columns[1]) IN (TABLE replaced)
-) conflicts (conflict) ORDER BY conflict;
+);
+SELECT to_json(conflict) FROM conflicts ORDER BY conflict;

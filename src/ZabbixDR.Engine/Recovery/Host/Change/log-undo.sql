@@ -1,7 +1,7 @@
 -- Writes the entries of the table "entries" to Zabbix's audit log. A hypertable is partitioned by a function of its
 -- owner, so this runs as the owner, and must be the last script of its transaction.
 -- Variable of psql: schema, Zabbix's schema.
-SELECT relowner::regrole AS owner, format($$
+SELECT relowner::regrole AS owner, relnamespace::regnamespace AS path, format($$
     INSERT INTO %I.auditlog (
         auditid, username, clock, ip, action, resourcetype, resourceid, resourcename, recordsetid, details)
     SELECT "Id", 'ZabbixDR', extract(epoch FROM now()), '', "Action", "Resource", "ResourceId", "Name",

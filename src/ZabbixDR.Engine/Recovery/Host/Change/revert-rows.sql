@@ -47,26 +47,15 @@ SELECT CASE WHEN is_recorded THEN 'DELETE ' || regexp_replace(search, ' child, r
         child, parent, search) END
 FROM referrers \gexec
 
--- Zabbix keeps these unique, and its database does not.
-INSERT INTO obstacles
-SELECT format('another host has the name %s now', CASE WHEN now.host = content->>'host' THEN now.host ELSE now.name END)
-FROM restored, LATERAL (
-    SELECT * FROM :"schema".hosts WHERE host = content->>'host'
-    UNION ALL SELECT * FROM :"schema".hosts WHERE name = content->>'name' AND name <> '') now
-WHERE relname = 'hosts' AND operation = 2 AND now.hostid::text <> content->>'hostid'
-    AND (now.flags | (content->>'flags')::int) & 2 = 0 AND (now.status > 3) = ((content->>'status')::int > 3)
-UNION SELECT format('another item has the key %s now', now.key_)
-FROM restored JOIN :"schema".items now ON now.hostid = (content->>'hostid')::bigint AND now.key_ = content->>'key_'
-WHERE relname = 'items' AND operation = 2 AND now.itemid::text <> content->>'itemid';
-
 -- A deleted row whose unique key is taken. One that was added again by hand, with the same content, is as good.
 SELECT format(
-    'INSERT INTO obstacles SELECT format(''there is another %%s now'', pg_temp.label(%2$L, missing.content)) '
+    'INSERT INTO obstacles SELECT format(''there is another %%s now (id %%s; the deleted one had id %%s)'', '
+    || 'pg_temp.label(%2$L, missing.content), now.%6$I, old.%6$I), pg_temp.host_of(missing.content) '
         || 'FROM missing, jsonb_populate_record(NULL::%1$s, missing.content) old, %1$s now '
         || 'WHERE missing.relname = %2$L AND %3$s AND (%4$L OR to_jsonb(now.*) - %5$L::text[] <> '
         || 'to_jsonb(old.*) - %5$L::text[]) LIMIT 10',
     relation, relname, string_agg(format('now.%1$I = old.%1$I', attname), ' AND '),
-    EXISTS (SELECT FROM pg_constraint WHERE confrelid = relation), columns)
+    EXISTS (SELECT FROM pg_constraint WHERE confrelid = relation), columns, columns[1])
 FROM tables JOIN primary_keys USING (relname)
     JOIN pg_index ON indrelid = relation AND indisunique AND NOT indisprimary AND indexprs IS NULL AND indpred IS NULL
     JOIN pg_attribute ON attrelid = relation AND attnum = ANY (indkey)

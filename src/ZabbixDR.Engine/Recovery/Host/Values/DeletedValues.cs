@@ -18,6 +18,24 @@ internal static class DeletedValues
             change.Deleted > 0 && zabbix.NameOf(change) is { } name && TableKinds.HasValues(name)),
     ];
 
+    /// <summary>A deletion that cuts into a compressed chunk also changes TimescaleDB's own tables.</summary>
+    public static bool IsWithoutConfiguration(PgWalTransaction transaction) => transaction.Changes.All(change =>
+        change.Table.StartsWith("_timescaledb_", StringComparison.Ordinal)
+        || TableKinds.IsUnsearched(change.Table.Split('.')[^1]));
+
+    /// <summary>The files of the chunks that a transaction has dropped, unless they are of other tables.</summary>
+    public static IReadOnlyList<uint> DroppedChunks(PgWalTransaction? transaction, ZabbixTables zabbix)
+    {
+        var changes = transaction is { Housekeeping: PgHousekeeping.Retention } ? transaction.Changes : [];
+        var dropped = changes.Where(one => one.Fate == PgRelationFate.Dropped && one.Database == zabbix.Database)
+            .ToList();
+        var mayHaveValues = dropped.TrueForAll(one => one.Parent is null)
+            || dropped.Exists(one => TableKinds.HasValues(zabbix.NameOf(one) ?? ""));
+        return mayHaveValues && changes.Any(one => one.Relation == "_timescaledb_catalog.chunk")
+            ? [.. dropped.Select(one => RelationFile.Parse(one.File).Number)]
+            : [];
+    }
+
     /// <summary>The tables of Zabbix that have lost rows in some transactions; null if that cannot be told.</summary>
     public static HashSet<string>? TablesOf(IEnumerable<PgWalTransaction> transactions, ZabbixTables zabbix)
     {
@@ -31,6 +49,7 @@ internal static class DeletedValues
             var losses = transaction.Changes
                 .Where(change => change.Deleted > 0 || change.Fate != PgRelationFate.Kept).ToList();
             if (losses.Exists(change => change.Table == change.File
+                || change.Table.EndsWith("_chunk_compressed", StringComparison.Ordinal)
                 || change.Table.StartsWith("_timescaledb_internal.compress", StringComparison.Ordinal)))
             {
                 return null;

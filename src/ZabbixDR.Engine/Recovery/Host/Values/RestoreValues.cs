@@ -7,10 +7,12 @@ namespace ZabbixDR.Engine.Recovery.Host.Values;
 
 /// <summary>
 /// The second part of an undo: adds the values that production lacks, from a copy with the tables that have lost rows.
-/// Each table has a transaction of its own, and a repeat adds nothing twice.
+/// They are committed in slices, and a repeat adds nothing twice.
 /// </summary>
 internal sealed class RestoreValues(UndoSource source, IReadOnlyList<UndoPart> parts)
 {
+    private static readonly TimeSpan s_together = TimeSpan.FromMinutes(1);
+
     public bool IsNeeded =>
         !source.Options.SkipsValues && parts.Any(part => part.Values is not null || part.Result.Items.Count > 0);
 
@@ -54,22 +56,42 @@ internal sealed class RestoreValues(UndoSource source, IReadOnlyList<UndoPart> p
 
         operation.Warn(parts.Where(part => part.ValuesFound < part.Values?.DeletedRows).Select(part =>
             $"Transaction {part.Mistake.Xid} deleted {part.Values!.DeletedRows} rows, and the copy shows "
-            + $"{part.ValuesFound} of them. For values in compressed chunks, name the items with -ItemId."));
+            + $"{part.ValuesFound} of them. To get all, name the items with -ItemId."));
     }
 
-    private List<Reading> Select(IReadOnlyList<ValueTable> tables, HashSet<string>? lacking) =>
-    [
+    private List<Reading> Select(IReadOnlyList<ValueTable> tables, HashSet<string>? lacking) => ShareStops([
         .. from part in parts
            where part.Values is not null || part.Result.Items.Count > 0
            let values = part.Values ?? ValueSelection.Of(part.Result.Items) with { Tables = lacking }
            let names = tables.Select(table => table.Name).Where(name => values.Tables?.Contains(name) != false).ToList()
            where names.Count > 0
            let scripts = values.Scripts(Writer.Schema, part.Mistake.Xid, names)
-           select new Reading(part, part.Stop(isBefore: true, scripts), names),
-    ];
+           select new Reading(part, part.Stop(isBefore: true, scripts) with { IsLocked = values.IsOfDrop }, names),
+    ]);
 
-    private TemporaryCopy CopyOf(List<Reading> readings) =>
-        source.Copy(readings.Select(one => one.Stop), readings.SelectMany(one => one.Tables).Distinct());
+    // Each stop before a drop costs a restore. The housekeeper drops the chunks of all tables within moments, so these
+    // are read together, before the first drop.
+    private static List<Reading> ShareStops(List<Reading> readings)
+    {
+        var shared = readings.FindAll(one => !one.Stop.IsLocked);
+        var drops = readings.Except(shared).OrderBy(one => (one.Part.Path.Timeline, one.Part.Path.At)).ToList();
+        while (drops is [{ Part.Path: var first }, ..])
+        {
+            var near = drops.TakeWhile((one, index) => index == 0 || (one.Part.Path.Timeline == first.Timeline
+                && one.Part.Path.CommittedAt - first.CommittedAt < s_together)).ToList();
+            var stop = near[0].Stop with { Scripts = [.. near.SelectMany(one => one.Stop.Scripts)] };
+            shared.AddRange(near.Select(
+                (one, index) => one with { Stop = stop, Offset = near.Take(index).Sum(other => other.Tables.Count) }));
+            drops.RemoveRange(0, near.Count);
+        }
+
+        return shared;
+    }
+
+    // Production does not know the files of dropped chunks, so no copy leaves them out.
+    private TemporaryCopy CopyOf(List<Reading> readings) => source.Copy(
+        readings.Select(one => one.Stop).Distinct(),
+        readings.Where(one => one.Part.Values?.Files is null or []).SelectMany(one => one.Tables).Distinct());
 
     // The copy may have taken hours, in which retention drops partitions. So the catalog is read again.
     private async Task MergeAsync(
@@ -87,9 +109,11 @@ internal sealed class RestoreValues(UndoSource source, IReadOnlyList<UndoPart> p
             using var transaction = await Writer.OpenAsync(source.Options.Copy.TimeLimit, operation, cancellation)
                 .ConfigureAwait(false);
             var sources = own.Select(Func<Stream, CancellationToken, Task> (one) =>
-                (rows, stop) => copy.ReadAsync(one.Stop, one.Tables.IndexOf(table.Name), rows, stop));
-            var results = await new ValueMerge(transaction, Writer.Schema, table, owner).RunAsync(sources, cancellation)
-                .ConfigureAwait(false);
+                (rows, stop) => copy.ReadAsync(one.Stop, one.Offset + one.Tables.IndexOf(table.Name), rows, stop));
+            var isOpen = table.IsHypertable && parts.Any(part => part.Values?.MakesChunks is true);
+            var target = isOpen ? table with { Periods = null } : table;
+            var results = await new ValueMerge(transaction, Writer.Schema, target, owner) { Operation = operation }
+                .RunAsync(sources, cancellation).ConfigureAwait(false);
             foreach (var (part, result) in own.Select(one => one.Part).Zip(results))
             {
                 part.Source ??= copy.Plan;
@@ -131,5 +155,5 @@ internal sealed class RestoreValues(UndoSource source, IReadOnlyList<UndoPart> p
             : [$"The number of values is unknown: Values leaves out {names}, which have lost none. {failure.Finding}."];
     }
 
-    private sealed record Reading(UndoPart Part, CopyStop Stop, List<string> Tables);
+    private sealed record Reading(UndoPart Part, CopyStop Stop, List<string> Tables, int Offset = 0);
 }

@@ -5,14 +5,22 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Recovery.Host.Values;
 
 /// <summary>Adds to one table of production the values that it lacks.</summary>
-/// <param name="transaction">The transaction, which takes no lock that Zabbix waits for.</param>
+/// <param name="transaction">The session on the primary. Each slice is committed by itself.</param>
 /// <param name="schema">Zabbix's schema.</param>
 /// <param name="table">The table.</param>
 /// <param name="owner">Asks which items exist. Nobody would ever delete the values of another.</param>
 internal sealed class ValueMerge(CopyTransaction transaction, ZabbixSchema schema, ValueTable table, OwnerQuery owner)
 {
+    // Zabbix may wait for a whole slice, so the size follows the time that the last one took.
+    private const int FirstSlice = 2000, SmallestSlice = 10, LargestSlice = 50_000;
+    private const double SliceSeconds = 0.3;
+
     private static readonly string s_prepare = OwnerFunctions.ReadWith("prepare-values.sql");
-    private static readonly string s_merge = EmbeddedText.Read("merge-values.sql");
+    private static readonly string s_sort = EmbeddedText.Read("sort-values.sql");
+    private static readonly string s_merge = OwnerFunctions.ReadWith("merge-values.sql");
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
+
+    public Operation? Operation { get; init; }
 
     /// <summary>Merges the rows that each source writes to its stream, and commits.</summary>
     public async Task<IReadOnlyList<Result>> RunAsync(
@@ -42,17 +50,50 @@ internal sealed class ValueMerge(CopyTransaction transaction, ZabbixSchema schem
             .ConfigureAwait(false);
         var query = $"SELECT itemid::text FROM {schema.Quoted}.items WHERE itemid = ANY ({Array(came)})";
         var existing = (await owner.SelectAsync(query, cancellation).ConfigureAwait(false)).ToHashSet();
-        var isSame = string.Join(" AND ", table.Key.Select(column => $"there.{column} = came.{column}"));
-        var merge = For(s_merge).Replace("@placed@", table.HasPlace, StringComparison.Ordinal)
-            .Replace("@same@", isSame, StringComparison.Ordinal)
+        var sort = For(s_sort).Replace("@placed@", table.HasPlace, StringComparison.Ordinal)
             .Replace("@items@", Array(came.Where(item => existing.Contains($"{item}"))), StringComparison.Ordinal);
-        var result = (await transaction.AskAsync<Result>(merge, cancellation).ConfigureAwait(false))[^1];
-        return result with { MissingItems = [.. came.Where(item => !existing.Contains($"{item}"))] };
+        var result = (await transaction.AskAsync<Result>(sort, cancellation).ConfigureAwait(false))[^1];
+        var added = await AddSlicesAsync(cancellation).ConfigureAwait(false);
+        await transaction.SendAsync("DROP INDEX in_order; TRUNCATE came;\n", cancellation).ConfigureAwait(false);
+        return result with { Added = added, MissingItems = [.. came.Where(item => !existing.Contains($"{item}"))] };
+    }
+
+    // The copy may have taken hours, so a lock is waited for, up to the command's time limit.
+    private async Task<long> AddSlicesAsync(CancellationToken cancellation)
+    {
+        var isSame = string.Join(" AND ", table.Key.Select(column => $"there.{column} = came.{column}"));
+        var merge = For(s_merge).Replace("@same@", isSame, StringComparison.Ordinal);
+        var (added, size, told) = (0L, FirstSlice, new HashSet<string>());
+        while (await Poll.Every(s_pause).UntilAsync(TryAsync, one => one.Rows == 0 || one.Added >= 0, cancellation)
+            .ConfigureAwait(false) is { Rows: > 0 } slice)
+        {
+            added += slice.Added;
+            var fitting = slice.Rows * SliceSeconds / Math.Max(slice.Seconds, 0.001);
+            size = (int)Math.Clamp(fitting, SmallestSlice, Math.Min(2 * size, LargestSlice));
+            Operation?.Show($"Adding values to {table.Name}: {added}");
+        }
+
+        return added;
+
+        async Task<Slice> TryAsync()
+        {
+            var one = (await transaction.AskAsync<Slice>($"\\set size {size}\n{merge}", cancellation)
+                .ConfigureAwait(false))[^1];
+            if (one is { Rows: > 0, Holders: { } holders } && told.Add(holders))
+            {
+                var text = $"The values wait for a lock on {table.Name}, which {holders} holds. The copy is kept.";
+                Operation?.Messages?.Report(new OperationMessage(IsWarning: false, text) { IsNotice = true });
+            }
+
+            return one;
+        }
     }
 
     private static string Array(IEnumerable<long> items) => $"'{{{string.Join(',', items)}}}'::bigint[]";
 
     private string For(string script) => script.Replace("@table@", table.Name, StringComparison.Ordinal);
+
+    private sealed record Slice(long Rows, long Added, double Seconds, string? Holders);
 
     internal sealed record Result(long Found, long Added, string? Warning)
     {

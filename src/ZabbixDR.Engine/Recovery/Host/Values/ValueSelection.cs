@@ -15,6 +15,18 @@ internal sealed record ValueSelection(string Choice)
     /// <summary>The number of rows that the WAL shows as deleted, if exactly these are read.</summary>
     public long? DeletedRows { get; private init; }
 
+    /// <summary>Whether a chunk that is gone is made again. Otherwise retention has had the last word.</summary>
+    public bool MakesChunks { get; init; }
+
+    /// <summary>Whether the transaction dropped chunks. A standby cannot read them for its locks.</summary>
+    public bool IsOfDrop { get; init; }
+
+    /// <summary>The files of the dropped chunks, if all of their values are read.</summary>
+    public IReadOnlyList<uint> Files { get; private init; } = [];
+
+    public static ValueSelection Dropped(IReadOnlyList<uint> files) =>
+        new("SELECT '' AS items \\gset\n") { Files = files, IsOfDrop = true, MakesChunks = true };
+
     public static ValueSelection Of(IEnumerable<long> items) =>
         new($"SELECT '{{{string.Join(',', items)}}}' AS items \\gset\n");
 
@@ -33,6 +45,7 @@ internal sealed record ValueSelection(string Choice)
     public string[] Scripts(ZabbixSchema schema, uint xid, IEnumerable<string> tables) =>
     [
         .. tables.Select((table, index) =>
-            (index == 0 ? $"\\set xid {xid}\n{schema.SetVariable}{Choice}" : "") + $"\\set table {table}\n{s_read}"),
+            (index == 0 ? $"\\set xid {xid}\n{schema.SetVariable}{Choice}" : "")
+            + $"\\set files {{{string.Join(',', Files)}}}\n\\set table {table}\n{s_read}"),
     ];
 }

@@ -75,6 +75,7 @@ internal sealed class AuditSearch(
             messages?.Report(new OperationMessage(results.Count == 0, leftOut) { IsNotice = results.Count > 0 });
         }
 
+        await TellOfHostsAsync(cancellation).ConfigureAwait(false);
         Warn(discovery.Doubt(results));
         if (_related.Except(results.SelectMany(one => one.Audit).Select(Unplaced)).Any() && !search.IncludeDiscovery)
         {
@@ -141,6 +142,27 @@ internal sealed class AuditSearch(
         .Where(entry => entry.Action < ZabbixAuditAction.Delete && entry.Resource
             is ZabbixAuditResource.Item or ZabbixAuditResource.ItemPrototype or ZabbixAuditResource.LldRule)
         .Select(entry => entry.ResourceId ?? 0);
+
+    // An administrator knows the host whose data has stopped, but the audit log does not name an item's host.
+    private async Task TellOfHostsAsync(CancellationToken cancellation)
+    {
+        if (search.Name is not { } isAsked || _primary is null)
+        {
+            return;
+        }
+
+        var query = new OwnerQuery(_primary, deployment.Topology.Postgres!, schema);
+        var names = $"SELECT unnest(ARRAY[host, name])::text FROM {schema.Quoted}.hosts WHERE flags & 2 = 0";
+        var (hosts, _) = await DrException.TryAsync(() => query.SelectAsync(names, cancellation)).ConfigureAwait(false);
+        if (hosts?.Any(isAsked) is not false)
+        {
+            var text = "-Name cannot find changes of a host's or template's items, triggers and links: Zabbix does not "
+                + $"log their host. Search for the item's name, or: Find-PgRecoveryTarget -After '{search.After:u}' "
+                + "-Table items, triggers, hosts_templates. Add -All for updates. Undo-ZabbixChange -Preview shows "
+                + "the hosts of a result.";
+            messages?.Report(new OperationMessage(IsWarning: false, text) { IsNotice = true });
+        }
+    }
 
     private async Task FindPrimaryAsync(CancellationToken cancellation)
     {

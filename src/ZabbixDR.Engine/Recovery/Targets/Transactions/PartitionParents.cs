@@ -13,6 +13,7 @@ internal sealed class PartitionParents(RelationNames names)
     // By the number of a file or by OID. A relation's first file has its OID as its number.
     private readonly Dictionary<(uint Database, uint Number), uint> _parents = [];
     private readonly HashSet<uint> _onlyPartitions = [];
+    private readonly Dictionary<uint, PgRelation?> _onlyRoots = [];
 
     /// <summary>Takes in what the WAL says, in its order.</summary>
     public async Task LearnAsync(IReadOnlyList<WalDumpLine> lines, CancellationToken cancellation)
@@ -40,6 +41,9 @@ internal sealed class PartitionParents(RelationNames names)
     /// <summary>Whether all tables that a transaction created or dropped were partitions or chunks.</summary>
     public bool AreAllOf(uint xid) => _onlyPartitions.Contains(xid);
 
+    /// <summary>The one table that a transaction's relations belong to, by their OIDs; null if not known.</summary>
+    public PgRelation? OnlyRootOf(uint xid) => _onlyRoots.GetValueOrDefault(xid);
+
     private PgRelation? Former(uint database, uint number) =>
         _parents.TryGetValue((database, number), out var parent) ? names.Root(database, parent) : null;
 
@@ -52,6 +56,8 @@ internal sealed class PartitionParents(RelationNames names)
             { IsParent: true } or { Parent: not 0 } => names.Root(database, oid),
             _ => null,
         }).OfType<PgRelation>().DistinctBy(root => root.Oid).ToList();
+
+        _onlyRoots[transaction.Xid] = roots is [var single] ? single : null;
 
         // With another number of rows in pg_inherits, a table was no partition, and must not count for a parent.
         var tables = transaction.Types / RelationFile.TypesOfTable;

@@ -32,6 +32,14 @@ internal sealed class TransactionReport
         var compresses = dumped.Changed.Any(rows => rows.Inserted > 0 && names.Find(rows.File)?.IsCompressed is true);
         var upkeep = PartitionUpkeep.Of(
             changes, types / RelationFile.TypesOfTable, parents.AreAllOf(dumped.Xid), compresses);
+
+        // Compression gives a chunk a new file, whose number is not its OID.
+        if (upkeep == PgHousekeeping.Retention && changes.TrueForAll(change => change.Parent is null)
+            && parents.OnlyRootOf(dumped.Xid)?.FullName is { } root)
+        {
+            changes = changes.ConvertAll(one => one.Fate == PgRelationFate.Dropped ? one with { Parent = root } : one);
+        }
+
         return new PgWalTransaction
         {
             Time = dumped.Time,

@@ -1,0 +1,102 @@
+using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Recovery.Host.Values;
+
+namespace ZabbixDR.Engine.Lab.Tests.Zabbix;
+
+public sealed partial class ZabbixSqlTests
+{
+    [Theory]
+    [MemberData(nameof(Versions))]
+    public async Task Each_rule_of_uniqueness_fits_the_schema(string version)
+    {
+        const string Each = """
+            SELECT replace(format(
+                'SELECT %s, (%s)::text FROM %I one %s LIMIT 0', scope, name, relname, joined), '@', 'public')
+            FROM unique_rules \gexec
+            SELECT count(*) > 40 FROM unique_rules
+            """;
+        var server = await postgres.CreateAsync(version);
+
+        Assert.Equal("t", await postgres.QueryAsync(server.Database, EmbeddedText.Read("unique-rules.sql") + Each));
+    }
+
+    [Fact]
+    public async Task An_equal_tag_is_back_already_and_a_namesake_with_another_expression_is_no_duplicate()
+    {
+        var change = await SampleChange.MakeAsync(
+            postgres, "7.0", "DELETE FROM host_tag; DELETE FROM functions; DELETE FROM triggers");
+        await change.QueryAsync("""
+            INSERT INTO host_tag (hosttagid, hostid, tag, value) VALUES (2, 11, 'rack', '7');
+            INSERT INTO triggers (triggerid, description, expression) VALUES (202, 'high load', '{302}>5');
+            INSERT INTO functions (functionid, itemid, triggerid, name, parameter) VALUES (302, 101, 202, 'min', '$')
+            """);
+
+        var result = await change.UndoAsync();
+
+        Assert.Equal((2, "web01"), (result.Rows, Assert.Single(result.Owners)));
+        Assert.Equal("2", await change.QueryAsync("SELECT hosttagid FROM host_tag"));
+    }
+
+    [Fact]
+    public async Task A_preview_has_both_values_and_the_conflicts_but_no_secret_and_writes_nothing()
+    {
+        var change = await SampleChange.MakeAsync(
+            postgres,
+            "7.0",
+            "UPDATE items SET delay = '1h', password = 'new' WHERE itemid = 101; DELETE FROM hostmacro",
+            "UPDATE hostmacro SET type = 1; UPDATE items SET delay = '1m', password = 'old'");
+        await change.QueryAsync("UPDATE items SET delay = '2h' WHERE itemid = 101");
+        var now = await change.DumpAsync();
+
+        var rows = Assert.Single(await change.UndoAllAsync(isPreview: true)).Preview;
+
+        Assert.Equal(
+            [
+                "Revert item load delay 2h 1m", "Revert item load password ****** ******",
+                "Restore macro {$PORT} value  ******",
+            ],
+            rows.Select(row => $"{row.Action} {row.Object} {row.Field} {row.Present} {row.Restored}"));
+        Assert.All(rows, row => Assert.Equal(("web01", row.Field == "delay"), (row.Host, row.Conflict is not null)));
+        Assert.Equal(now, await change.DumpAsync());
+    }
+
+    // TimescaleDB keeps a batch as a row with a plain itemid, in a table with columns of this type.
+    [Fact]
+    public async Task A_deleted_batch_selects_the_values_of_its_item_on_a_server_that_can_read_them()
+    {
+        var change = await SampleChange.MakeAsync(
+            postgres,
+            "7.0",
+            "DELETE FROM batches; DELETE FROM history_uint WHERE itemid = 102",
+            """
+            CREATE DOMAIN compressed_data AS text; CREATE TABLE batches (itemid bigint, clock compressed_data);
+            INSERT INTO batches VALUES (101, ''); GRANT SELECT ON batches TO PUBLIC
+            """);
+        await change.QueryAsync("DELETE FROM history_uint");
+        var deleted = ValueSelection.Deleted(2);
+
+        var refusal = await Assert.ThrowsAsync<DrException>(() => change.MergeAsync((_, _) => deleted));
+        var result = await change.MergeAsync(
+            (_, _) => deleted with { Choice = $"SET timescaledb.license = timescale; {deleted.Choice}" });
+
+        Assert.Contains("cannot read compressed chunks", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal((2, 2), (result.Found, result.Added));
+    }
+
+    [Fact]
+    public async Task Values_wait_for_a_held_lock_and_none_is_lost_between_slices()
+    {
+        var change = await SampleChange.MakeAsync(
+            postgres,
+            "7.0",
+            "DELETE FROM history_uint",
+            "INSERT INTO history_uint SELECT 101 + n % 2, n % 7 * 500000, n, n FROM generate_series(1, 9000) n");
+        var holding = change.QueryAsync("BEGIN; LOCK history_uint IN EXCLUSIVE MODE; SELECT pg_sleep(3); COMMIT");
+
+        var result = await change.MergeAsync((_, _) => ValueSelection.Deleted(9002));
+        await holding;
+
+        Assert.Equal(9002, result.Added);
+        Assert.Equal(change.Before, await change.DumpAsync());
+    }
+}
