@@ -68,6 +68,7 @@ foreach (var (name, run) in new (string, Func<int, Task<bool>>)[]
     ("history", rounds => HistoryBenchmark.RunAsync(rounds, rows)),
     ("undo", rounds => UndoBenchmark.RunAsync(rounds, history, Option("--module"))),
     ("undo-hosts", UndoHostsBenchmark.RunAsync),
+    ("undo-values", _ => UndoValuesBenchmark.RunAsync()),
     ("search", rounds => SearchBenchmark.RunAsync(rounds, wal)),
     ("failover", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new QuorumLost(lab))),
     ("site", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new SiteReplaced(lab))),

@@ -35,13 +35,7 @@ internal sealed class UndoMeter(TwoSiteLab lab, string leader, string state)
     /// <param name="mistakes">For each mistake, a word that only the names of its objects contain.</param>
     public async Task MakeAsync(IReadOnlyList<(string, string)> calls, IEnumerable<string> mistakes)
     {
-        // A backup waits only a minute for its WAL.
-        var segment = await SqlAsync("SELECT pg_walfile_name(pg_switch_wal())");
-        var isArchived = $"SELECT last_archived_wal >= '{segment}' FROM pg_stat_archiver";
-        await Wait.UntilAsync(
-            "the archiver", s_limit, async _ => await SqlAsync(isArchived) == "t" ? null : segment, default);
-        await lab.WaitHealthyAsync(s_limit);
-        await ModuleCandidate.Of(lab, state, "Invoke-PgBackRestBackup Full").RunAsync();
+        await BackUpAsync();
         var since = DateTimeOffset.UtcNow;
         foreach (var batch in calls.Chunk(30))
         {
@@ -86,6 +80,20 @@ internal sealed class UndoMeter(TwoSiteLab lab, string leader, string state)
         [.. lab.Psql, "-q", "-d", "zabbix"],
         s_limit,
         $"SET search_path = {lab.Plan.Generation.ZabbixSchema}; {script}")).Output.Trim();
+
+    public async Task BackUpAsync()
+    {
+        // A backup waits only a minute for its WAL.
+        var segment = await SqlAsync("SELECT pg_walfile_name(pg_switch_wal())");
+        var isArchived = $"SELECT last_archived_wal >= '{segment}' FROM pg_stat_archiver";
+        await Wait.UntilAsync(
+            "the archiver", s_limit, async _ => await SqlAsync(isArchived) == "t" ? null : segment, default);
+        await lab.WaitHealthyAsync(s_limit);
+        await ModuleCandidate.Of(lab, state, "Invoke-PgBackRestBackup Full").RunAsync();
+    }
+
+    public async Task<TimeSpan> RunAsync(string command) =>
+        (await ModuleCandidate.Of(lab, state, command).RunAsync()).Elapsed;
 
     // In KiB, without the holes of sparse files. Files vanish while du reads.
     private static async Task<long> SizeAsync(string[] folders)

@@ -8,9 +8,15 @@ namespace ZabbixDR.Engine.Runs;
 /// <param name="UndoesFirst">Whether the run is better undone than abandoned.</param>
 internal sealed record NewAttempt(string Command, string? Loses, bool UndoesFirst)
 {
+    /// <summary>Whether even a repair of the cause would not help the failed run.</summary>
+    public bool IsOnlyWay { get; init; }
+
     public static NewAttempt? In(JournalLine? line) =>
         line?.Facts is { } facts && facts.TryGetValue("instead", out var command)
             ? new(command, facts.GetValueOrDefault("instead.loses"), facts.ContainsKey("instead.undo"))
+            {
+                IsOnlyWay = facts.ContainsKey("instead.only"),
+            }
             : null;
 
     /// <summary>A command line. It leaves out the parameters that are null, false or empty.</summary>
@@ -26,7 +32,11 @@ internal sealed record NewAttempt(string Command, string? Loses, bool UndoesFirs
 
     public void AddTo(Dictionary<string, string> facts)
     {
-        (string, string?)[] all = [("", Command), (".loses", Loses), (".undo", UndoesFirst ? "true" : null)];
+        (string, string?)[] all =
+        [
+            ("", Command), (".loses", Loses), (".undo", UndoesFirst ? "true" : null),
+            (".only", IsOnlyWay ? "true" : null),
+        ];
         foreach (var (suffix, value) in all.Where(fact => fact.Item2 is not null))
         {
             facts[$"instead{suffix}"] = value!;

@@ -115,7 +115,8 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
         {
             if (StartOver is { } commands)
             {
-                return Instead!.Advise(commands) + (Resume is null ? "" : $" If you can fix the cause: {Resume}.");
+                return Instead!.Advise(commands)
+                    + (Resume is null || Instead.IsOnlyWay ? "" : $" If you can fix the cause: {Resume}.");
             }
 
             var missing = string.Join(", ", Missing);

@@ -78,7 +78,9 @@ internal static class UnfinishedRun
                 Loses = loses ?? run.Plan.Loses ?? "not known",
                 Decision = loses is null ? null : "Accept the loss, or put a whole copy of that file back.",
                 Next = commands,
-                Note = options.Resume is { } same ? $"If you can fix the cause: {same}." : null,
+                Note = options is { Resume: { } same, Instead.IsOnlyWay: false }
+                    ? $"If you can fix the cause: {same}."
+                    : null,
             };
         }
 

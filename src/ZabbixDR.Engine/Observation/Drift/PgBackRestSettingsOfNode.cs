@@ -80,6 +80,12 @@ internal sealed class PgBackRestSettingsOfNode(DrTopology topology, DrTopologyNo
             return IsServer ? [Part("host", "repository.host", stated, actual) with { IsTolerated = mayBeAlias }] : [];
         }
 
+        // The servers reach a repository without a host by themselves.
+        if (repository.Host is null && !IsServer && RepositoryHost.IsHost(topology, node))
+        {
+            return [];
+        }
+
         Setting[] bucket = repository.Bucket is null ? [] :
         [
             Part("bucket", "repository.bucket", repository.Bucket, file.Bucket),

@@ -116,16 +116,20 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
         }
 
         var restore = plan.Step<RestoreBackupSet>();
-        var damage = await restore.FindDamageAsync(deployment, Search(restore.Node!), failure, cancellation)
+        var early = RecoverToTarget.TimelineLeftEarly(plan, failure);
+        var same = this with { Timeline = early ?? Timeline };
+        var damage = await restore.FindDamageAsync(deployment, same.Search(restore.Node!), failure, cancellation)
             .ConfigureAwait(false);
         var next = damage switch
         {
-            { Other: { } set } => this with { Set = set.Label, Repository = set.Repository },
-            { Gap: { } gap } => this with { Set = gap.Sets.Contains(Set) ? Set : null, StopAtWalGap = true },
+            { Other: { } set } => same with { Set = set.Label, Repository = set.Repository },
+            { Gap: { } gap } => same with { Set = gap.Sets.Contains(Set) ? Set : null, StopAtWalGap = true },
             _ => null,
         };
         return (
             damage is null ? failure : failure.WithOnly(damage.Finding),
-            next is null ? null : new(next.CommandLine(), damage!.Loses, UndoesFirst: false));
+            next is null
+                ? null
+                : new(next.CommandLine(), damage!.Loses, UndoesFirst: false) { IsOnlyWay = early is not null });
     }
 }

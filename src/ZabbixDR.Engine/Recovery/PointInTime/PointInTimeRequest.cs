@@ -129,16 +129,18 @@ public sealed record PointInTimeRequest(
         DeploymentSession deployment, DrPlan plan, DrException failure, CancellationToken cancellation)
     {
         var restore = plan.Step<RestoreBackupSet>();
-        var damage = await restore.FindDamageAsync(deployment, Search, failure, cancellation)
+        var early = RecoverToTarget.TimelineLeftEarly(plan, failure);
+        var same = this with { Timeline = early ?? Timeline };
+        var damage = await restore.FindDamageAsync(deployment, same.Search, failure, cancellation)
             .ConfigureAwait(false);
         var next = damage switch
         {
-            { Other: { } set } => this with { Set = set.Label, Repository = set.Repository },
+            { Other: { } set } => same with { Set = set.Label, Repository = set.Repository },
             { Gap.UpperEdgeLsn: { } last } when Target.Kind is RecoveryTargetKind.Xid or RecoveryTargetKind.Name =>
-                this with { Target = RecoveryTarget.To(last, exclusive: false) },
+                same with { Target = RecoveryTarget.To(last, exclusive: false) },
             { Gap: { } gap } when !StopAtWalGap && Target is { AsTime: not null } or { AsLsn: not null }
                 or { Kind: RecoveryTargetKind.Latest } =>
-                this with { Set = gap.Sets.Contains(Set) ? Set : null, StopAtWalGap = true },
+                same with { Set = gap.Sets.Contains(Set) ? Set : null, StopAtWalGap = true },
             _ => null,
         };
 
@@ -146,7 +148,9 @@ public sealed record PointInTimeRequest(
         var canServe = !InPlace && plan.Steps.OfType<VerifyPrimaryUnchanged>().Any(step => step.Wrote);
         return (
             damage is null ? failure : failure.WithOnly(damage.Finding),
-            next is null ? null : new(next.CommandLine(), damage!.Loses, canServe));
+            next is null
+                ? null
+                : new(next.CommandLine(), damage!.Loses, canServe) { IsOnlyWay = early is not null });
     }
 
     private string CommandLine() => NewAttempt.Line(

@@ -16,6 +16,7 @@ internal sealed class SampleObjects(FrontendApi frontend, bool isZabbix6)
     ];
 
     private readonly Dictionary<string, string> _ids = [];
+    private readonly Dictionary<string, (string Kind, string Parameters)> _made = [];
 
     public string this[string name] => _ids[name];
 
@@ -25,6 +26,8 @@ internal sealed class SampleObjects(FrontendApi frontend, bool isZabbix6)
         ("host.massupdate", """{"hosts":[{"hostid":"@web01"},{"hostid":"@web02"},{"hostid":"@web03"}],"status":1}"""),
         ("item.delete", """["@load"]"""),
         ("trigger.update", """{"triggerid":"@slow","priority":5,"expression":"min(/db01/queue,5m)>9","tags":[]}"""),
+        ("trigger.delete", """["@hot"]"""),
+        ("template.delete", """["@unused"]"""),
         ("graph.delete", """["@graph"]"""),
         ("discoveryrule.delete", """["@rule"]"""),
         ("host.update", """{"hostid":"@db01","macros":[{"macro":"{$NEW}","value":"1"}],"groups":[{"groupid":"4"}]}"""),
@@ -71,10 +74,46 @@ internal sealed class SampleObjects(FrontendApi frontend, bool isZabbix6)
             "prototype",
             "itemprototype",
             """{"hostid":"@db01","ruleid":"@rule","name":"{#D}","key_":"disk[{#D}]","type":2,"value_type":3}""");
+        await AddAsync("base", "template", """{"host":"Base","groups":[{"groupid":"1"}]}""");
+        await AddAsync("unused", "template", """{"host":"Unused","groups":[{"groupid":"1"}]}""");
+        await AddAsync("heat", "item", """{"hostid":"@base","name":"heat","key_":"heat","type":2,"value_type":3}""");
+        await AddAsync("hot", "trigger", """{"description":"hot","expression":"last(/Base/heat)>5"}""");
+        await ChangeAsync("host.update", """{"hostid":"@web01","templates":[{"templateid":"@base"}]}""");
         await CreateOthersAsync();
     }
 
     public Task ChangeAsync(string method, string parameters) => frontend.AskAsync(method, WithIds(parameters));
+
+    /// <summary>Makes a deleted object again, as a colleague would, and returns its kind and its new id.</summary>
+    public async Task<(string Kind, string Id)> RemakeAsync(string name) =>
+        (_made[name].Kind, await frontend.CreateAsync(_made[name].Kind, WithIds(_made[name].Parameters)));
+
+    /// <summary>Renames each object and back, so that Zabbix checks its name. Then links the templates.</summary>
+    public async Task UpdateAllAsync()
+    {
+        var calls = new List<(string, string)>();
+        foreach (var (name, (kind, parameters)) in _made)
+        {
+            var (field, value) = JsonNode.Parse(parameters)!.AsObject().First(one => one.Key[^2..] != "id");
+            var key = kind switch
+            {
+                "hostgroup" => "group",
+                "usergroup" => "usrgrp",
+                "map" => "sysmap",
+                "discoveryrule" or "itemprototype" => "item",
+                _ => kind,
+            };
+            calls.AddRange(new[] { $"{value}2", $"{value}" }
+                .Select(text => ($"{kind}.update", $$"""{"{{key}}id":"{{_ids[name]}}","{{field}}":"{{text}}"}""")));
+        }
+
+        await frontend.AskAsync([.. calls]);
+        await ChangeAsync(
+            "host.create",
+            """
+            {"host":"new01","groups":[{"groupid":"4"}],"templates":[{"templateid":"@base"},{"templateid":"@unused"}]}
+            """);
+    }
 
     /// <summary>A line for each object outside the templates, and for each setting.</summary>
     public async Task<HashSet<string>> DescribeAsync()
@@ -93,6 +132,7 @@ internal sealed class SampleObjects(FrontendApi frontend, bool isZabbix6)
             ("maintenance", "Timeperiods Hosts", ""), ("service", "Tags ProblemTags", ""), ("proxy", "", ""),
             ("user", "Medias", ""), ("usergroup", isZabbix6 ? "Rights" : "HostGroupRights", ""), ("settings", "", ""),
             ("housekeeping", "", ""), ("item", "", "\"host\":\"lld01\""), ("hostinterface", "", ""),
+            ("template", "", "\"filter\":{\"host\":\"Unused\"}"),
         ];
         var calls = kinds.Select(one =>
         {
@@ -174,8 +214,11 @@ internal sealed class SampleObjects(FrontendApi frontend, bool isZabbix6)
             "proxy", "proxy", isZabbix6 ? """{"host":"edge","status":5}""" : """{"name":"edge","operating_mode":0}""");
     }
 
-    private async Task AddAsync(string name, string kind, string parameters) =>
+    private async Task AddAsync(string name, string kind, string parameters)
+    {
+        _made[name] = (kind, parameters);
         _ids[name] = await frontend.CreateAsync(kind, WithIds(parameters));
+    }
 
     private string WithIds(string parameters) => _ids.Aggregate(
         parameters, (text, id) => text.Replace($"\"@{id.Key}\"", $"\"{id.Value}\"", StringComparison.Ordinal));

@@ -13,6 +13,9 @@ public sealed class SeededUndoTests(LabFixture fixture) : IAsyncLifetime
     private readonly FrontendApi _frontend = new(fixture.Lab);
     private string _leader = "";
 
+    public static TheoryData<int> Seeds =>
+        [.. (Environment.GetEnvironmentVariable("ZABBIXDR_UNDO_SEEDS") ?? "1").Split(',').Select(int.Parse)];
+
     private TwoSiteLab Lab => fixture.Lab;
 
     public async Task InitializeAsync()
@@ -26,7 +29,7 @@ public sealed class SeededUndoTests(LabFixture fixture) : IAsyncLifetime
 
     [Theory]
     [Trait(TestMethod.MinutesTrait, "5")]
-    [InlineData(1)]
+    [MemberData(nameof(Seeds))]
     public async Task Each_kind_of_change_is_undone_as_if_it_had_never_been_made(int seed)
     {
         var random = new Random(seed);
@@ -38,6 +41,7 @@ public sealed class SeededUndoTests(LabFixture fixture) : IAsyncLifetime
         fixture.Session.Run("Invoke-PgBackRestBackup Incr -Confirm:$false").Require();
         var original = await objects.DescribeAsync();
         var batches = (await ChangeAllAsync(objects, random)).Chunk(7).ToList();
+        await RefuseDuplicatesAsync(objects, [.. batches.SelectMany(batch => batch)], random);
         var (expected, values) = (await objects.DescribeAsync(), await ValuesAsync());
         var busy = await ChangeBusyHostsAsync(rule, tick);
         await RemoveValuesOfDeletedItemsAsync();
@@ -72,6 +76,29 @@ public sealed class SeededUndoTests(LabFixture fixture) : IAsyncLifetime
         await WaitForAsync($"SELECT count(*) = 1 FROM problem WHERE source = 0 AND objectid = {objects["high"]}");
         var seen = await _frontend.AskAsync("host.get", """{"output":["host"]}""", "anna");
         Assert.Equal(4, seen.GetArrayLength());
+        await objects.UpdateAllAsync();
+    }
+
+    private async Task RefuseDuplicatesAsync(SampleObjects objects, Change[] changes, Random random)
+    {
+        string[] names = ["hot", "graph", "dashboard", "map", "maintenance"];
+        random.Shuffle(names);
+        var remade = new List<(string Kind, string Id)>();
+        foreach (var name in names[..3]) remade.Add(await objects.RemakeAsync(name));
+        var deletions = changes.Where(one => names[..3].Any(name => one.Parameters == $"[\"@{name}\"]"))
+            .Select(one => one.Transaction).ToList();
+        var before = await objects.DescribeAsync();
+
+        const string Undo = "param($all) $all | Undo-ZabbixChange -Force -Confirm:$false";
+        var rows = fixture.Session.Run($"{Undo} -Preview", deletions).Require().As<ZabbixUndoPreview>();
+        Assert.StartsWith("ChangeBlocked,", fixture.Session.Run(Undo, deletions).SingleError.FullyQualifiedErrorId);
+
+        AssertSame(before, await objects.DescribeAsync(), "after the refusal");
+        foreach (var (kind, id) in remade)
+        {
+            Assert.Contains(rows, row => $"{row.Conflict}".Contains(kind) && row.Conflict!.Contains($"(id {id}"));
+            await _frontend.DeleteAsync(kind, id);
+        }
     }
 
     private static void AssertSame(HashSet<string> expected, HashSet<string> actual, string when) => Assert.True(
@@ -140,7 +167,10 @@ public sealed class SeededUndoTests(LabFixture fixture) : IAsyncLifetime
             .ToList();
         Assert.True(changes.Length == found.Count, string.Join('\n', found));
         var made = found.Select((one, index) => new Change(
-            one, [.. views[index].Except(views[index + 1])], [.. views[index + 1].Except(views[index])])).ToArray();
+            one,
+            changes[index].Parameters,
+            [.. views[index].Except(views[index + 1])],
+            [.. views[index + 1].Except(views[index])])).ToArray();
         Assert.All(made, change => Assert.NotEmpty(change.Gone));
         random.Shuffle(made);
         return made;
@@ -167,5 +197,5 @@ public sealed class SeededUndoTests(LabFixture fixture) : IAsyncLifetime
     private Task<string> QueryAsync(string query) =>
         Lab.QueryAsync(_leader, "zabbix", $"SET search_path = {Lab.Plan.Generation.ZabbixSchema}; {query}");
 
-    private sealed record Change(PgWalTransaction Transaction, string[] Gone, string[] Added);
+    private sealed record Change(PgWalTransaction Transaction, string Parameters, string[] Gone, string[] Added);
 }

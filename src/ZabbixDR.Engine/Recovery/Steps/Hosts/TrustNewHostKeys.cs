@@ -21,7 +21,7 @@ internal sealed record TrustNewHostKeys : RunStep
     /// <summary>The step; null if no repository has a host, or pgBackRest runs on none of the new hosts.</summary>
     public static TrustNewHostKeys? Plan(DeploymentSession deployment, IEnumerable<INode> hosts)
     {
-        var names = WithPgBackRest(deployment).Intersect(hosts).Select(node => node.Name).ToList();
+        var names = RepositoryHost.AllWithPgBackRest(deployment).Intersect(hosts).Select(one => one.Name).ToList();
         var topology = deployment.Topology;
         return names is [] || !topology.Nodes.Any(node => RepositoryHost.IsHost(topology, node)) ? null : new()
         {
@@ -50,14 +50,10 @@ internal sealed record TrustNewHostKeys : RunStep
         }
     }
 
-    private static IEnumerable<INode> WithPgBackRest(DeploymentSession deployment) => deployment.Nodes.All.Where(node =>
-        node.Definition.Roles.Contains(NodeRole.Postgres)
-        || RepositoryHost.IsHost(deployment.Topology, node.Definition));
-
     // A repository host that is away must not stop the rebuild of a standby.
     private async Task<List<string>> VisitAsync(bool replace, CancellationToken cancellation)
     {
-        var visits = RunNodes.Unfenced([.. WithPgBackRest(Deployment).Select(node => node.Name)])
+        var visits = RunNodes.Unfenced([.. RepositoryHost.AllWithPgBackRest(Deployment).Select(node => node.Name)])
             .Select(name => DrException.TryAsync(() => VisitAsync(RunNodes.Observe(name), replace, cancellation)));
         var found = await Task.WhenAll(visits).ConfigureAwait(false);
         return [.. found.SelectMany(one => one.Value ?? [one.Failure!.Finding])];

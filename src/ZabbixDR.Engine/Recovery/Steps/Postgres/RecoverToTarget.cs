@@ -9,6 +9,7 @@ using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 
@@ -19,6 +20,8 @@ namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 /// </summary>
 internal sealed record RecoverToTarget : StandaloneServerStep
 {
+    public const string EndedEarly = ". PostgreSQL has ended the recovery there, so this run cannot get further";
+
     private const int FirstWithPrefetch = 15;
 
     // One process replays the WAL, at 10 to 100 MB per second, or less from a slow archive. The limit is enough for a
@@ -58,6 +61,12 @@ internal sealed record RecoverToTarget : StandaloneServerStep
             Target = target,
         };
 
+    /// <summary>The plan's timeline, if the data has left it too early. The new one is not the cluster's.</summary>
+    public static int? TimelineLeftEarly(DrPlan plan, DrException failure) =>
+        failure.CameBack.EndsWith(EndedEarly, StringComparison.Ordinal)
+            ? int.Parse(plan.Observed.First(fact => fact.Name == "timeline").Value, CultureInfo.InvariantCulture)
+            : null;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var (reading, log) = await Server.LookAsync(Seen, cancellation).ConfigureAwait(false);
@@ -66,7 +75,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
             // pgBackRest delivers a segment with changed bytes, and PostgreSQL ends the recovery there as a success.
             if (!StopsAtGap && await FindChangedAsync(log, cancellation).ConfigureAwait(false) is { } changed)
             {
-                throw RecoveryFailed(changed);
+                return StepState.NotDone($"{changed}");
             }
 
             if (!StopsAtGap && await FindMissingWalAsync(log, cancellation).ConfigureAwait(false) is { } missing)
@@ -94,6 +103,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
     {
         var told = "";
         var (reading, log) = await RecoverAsync(Server).ConfigureAwait(false);
+        log = await Server.WithEarlierAsync(Seen, log, cancellation).ConfigureAwait(false);
         var unreadable = log.Unreadable ?? await FindChangedAsync(log, cancellation).ConfigureAwait(false);
 
         // PostgreSQL fetches ahead, so the target may be before that segment. If not, it fails again.
@@ -105,9 +115,18 @@ internal sealed record RecoverToTarget : StandaloneServerStep
 
         if (unreadable is not null)
         {
-            if (!log.IsAtTarget || (log.Stop is null && !StopsAtGap))
+            if (!log.IsAtTarget)
             {
                 throw RecoveryFailed(unreadable);
+            }
+
+            if (log.Stop is null && !StopsAtGap)
+            {
+                // The file may be repaired before a resume, but this data stays short.
+                var mark = AsOwner.Script("mark \"$1\"", MarkOf(unreadable.Name));
+                await (unreadable.IsDamaged ? Changed.RunAsync(mark, cancellation) : Task.CompletedTask)
+                    .ConfigureAwait(false);
+                throw RecoveryFailed(unreadable, unreadable.IsDamaged ? EndedEarly : "");
             }
 
             messages?.Report(new(IsWarning: true, $"In the archive, {unreadable}. Recovered: {Describe(log)}."));
@@ -119,7 +138,6 @@ internal sealed record RecoverToTarget : StandaloneServerStep
             throw RecoveryFailed(reading, log, output);
         }
 
-        log = await Server.WithEarlierAsync(Seen, log, cancellation).ConfigureAwait(false);
         if (!log.IsComplete && !log.IsPaused)
         {
             throw RecoveryUnproven();
@@ -154,6 +172,14 @@ internal sealed record RecoverToTarget : StandaloneServerStep
             return null;
         }
 
+        foreach (var name in new[] { before, last }.OfType<string>())
+        {
+            if (await NodeFiles.StatAsync(Seen, MarkOf(name), cancellation).ConfigureAwait(false) is not null)
+            {
+                return new(name, UnreadableSegment.WrongContent);
+            }
+        }
+
         var read = await ReadRepositories
             .RunAsync(Deployment, repository, ReadRepositories.DefaultTimeLimit, cancellation).ConfigureAwait(false);
         if (read.Repositories is not [{ Archives: [.., var archive] }])
@@ -166,8 +192,10 @@ internal sealed record RecoverToTarget : StandaloneServerStep
             .FindFirstAsync(archive, segments.OfType<WalSegment>(), cancellation).ConfigureAwait(false);
     }
 
-    private DrException RecoveryFailed(UnreadableSegment segment) => DrException.Of(
-        DrErrorKind.InvalidData, Node, What, PgBackRestErrors.Printable($"{segment}"), "This data is not in use.");
+    private string MarkOf(string segment) => $"{RunJournals.NodeFolder}/{Server.Run}.ended-at-{segment}";
+
+    private DrException RecoveryFailed(UnreadableSegment segment, string end = "") => DrException.Of(
+        DrErrorKind.InvalidData, Node, What, PgBackRestErrors.Printable($"{segment}{end}"), "This data is not in use.");
 
     // The latest state is where the old primary ended.
     private async Task<string?> FindMissingWalAsync(RecoveryLog log, CancellationToken cancellation)

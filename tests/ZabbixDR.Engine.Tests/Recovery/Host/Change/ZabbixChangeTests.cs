@@ -64,6 +64,19 @@ public sealed class ZabbixChangeTests
     public void Only_the_released_schemas_from_6_to_8_are_known(int mandatory, bool isKnown) =>
         Assert.Equal(isKnown, ZabbixVersion.IsKnown(ZabbixVersion.Of(mandatory)));
 
+    [Fact]
+    public void The_question_has_each_transaction_and_begins_with_what_it_overwrites()
+    {
+        ZabbixAuditResource[] kinds = [Dashboard, Map, MediaType, Sla, Service, Proxy, ProxyGroup];
+        var deletions = kinds.Select(kind => new ZabbixChange(7, [Entry(Delete, kind, "a")]));
+        var update = new ZabbixChange(8, [Entry(Update, HostGroup, "g")]) { Tables = ["hosts_groups", "host_tag"] };
+
+        var lines = ZabbixChange.ActionsOf([.. deletions, update]).ToList();
+
+        Assert.Equal("set back rows of host_tag that the audit log does not explain (transaction 8)", lines[0]);
+        Assert.Equal(("set back host group g", 9), (lines[1], lines.Count));
+    }
+
     private static DetailedAuditEntry Entry(
         ZabbixAuditAction action, ZabbixAuditResource resource, string name, string details = "") => new(
         new()

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Host.Values;
 using ZabbixDR.Engine.Recovery.Targets.Transactions;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Targets.Transactions;
@@ -71,6 +72,21 @@ public sealed class PartitionTests
     public async Task Compression_is_told_from_a_deletion_and_a_truncation(
         string lost, string made, string rows, PgHousekeeping expected) =>
         Assert.Equal(expected, (await TellAsync(lost, made, rows)).Housekeeping);
+
+    [Fact]
+    public async Task A_drop_of_only_compressed_chunks_names_its_hypertable_and_has_values_to_undo()
+    {
+        string[] lines = ["I\t5\t30000\t21000", $"K\t748\t{Files("30500 30600")}\t30000 30600\t1\t4"];
+
+        var told = await TellAsync("30500 30600", "", "1259:0:0:4 1247:0:0:4 23001:0:0:1 23002:0:0:1", lines);
+
+        Assert.Equal("[retention] dropped partitions of public.history", told.Summary);
+        Assert.Equal([30500u, 30600u], DeletedValues.DroppedChunks(told, new("zabbix", "public")));
+    }
+
+    [Fact]
+    public async Task A_deletion_that_cuts_into_a_compressed_chunk_is_no_change_of_configuration() =>
+        Assert.True(DeletedValues.IsWithoutConfiguration(await TellAsync("", "", "21501:440:0:11632 23001:0:1:0")));
 
     private static string Files(string numbers) =>
         string.Join(' ', numbers.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(word => $"1663/5/{word}"));
