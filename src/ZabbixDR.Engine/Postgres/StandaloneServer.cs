@@ -251,8 +251,9 @@ internal sealed record StandaloneServer(
         const string Setting = "restore_command=";
         return segment is null ? this : this with { Options = [.. Options.Select(Guard)] };
 
+        // On any timeline: PostgreSQL would take the parent's segment instead, and replay what was given up.
         string Guard(string option) => option.StartsWith(Setting, StringComparison.Ordinal)
-            ? option.Insert(Setting.Length, $"[ %f != {segment} ] || exit 1; ")
+            ? option.Insert(Setting.Length, $"case %f in ????????{segment[8..]}) exit 1; esac; ")
             : option;
     }
 

@@ -23,6 +23,7 @@ internal sealed partial record UnreadableSegment(string Name, string Reason)
 
     // archiveGetFile in src/command/archive/get/file.c gives the stored name, and then the type of the error.
     [GeneratedRegex(
-        @"-[0-9a-f]{40}\S* \[((Crypto|Format|Checksum|FileMissing)Error\](?!.*certificate)|FileReadError.*\[5\] )")]
+        @"-[0-9a-f]{40}\S* \[((Crypto|Format|Checksum|FileMissing)Error\](?!.*(certificate|HTTP|header '))"
+        + @"|FileReadError.*\[5\] )")]
     private static partial Regex Damage();
 }

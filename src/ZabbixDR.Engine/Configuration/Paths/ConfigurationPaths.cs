@@ -60,6 +60,13 @@ public static class ConfigurationPaths
         Optional("/etc/systemd/system/*.automount", "mounts, such as the repository"),
     ];
 
+    // A frontend often runs on the server's host without being named in the topology.
+    private static readonly ConfigurationPath[] s_modules =
+    [
+        Optional("/usr/share/zabbix/modules", "frontend modules and widgets"),
+        Optional("/usr/share/zabbix/ui/modules", "frontend modules, from 7.2"),
+    ];
+
     private static readonly ConfigurationPath[] s_pollers =
     [
         Optional("/etc/odbc.ini", "ODBC, with passwords"),
@@ -76,6 +83,7 @@ public static class ConfigurationPaths
             Optional("/usr/lib/zabbix/alertscripts", "alert scripts"),
             Optional("/usr/lib/zabbix/externalscripts", "scripts of external checks"),
             .. s_pollers,
+            .. s_modules,
             .. Service("zabbix-server"),
         ],
         [NodeRole.Proxy] =
@@ -87,8 +95,7 @@ public static class ConfigurationPaths
         ],
         [NodeRole.Frontend] =
         [
-            Optional("/usr/share/zabbix/modules", "frontend modules and widgets"),
-            Optional("/usr/share/zabbix/ui/modules", "frontend modules, from 7.2"),
+            .. s_modules,
             Optional("/etc/httpd", "web server (RHEL)"),
             Optional("/etc/apache2", "web server (Debian)"),
             Optional("/etc/nginx", "web server, with its keys"),

@@ -1,6 +1,6 @@
 # shellcheck shell=dash
 # With another input, a script or a file would be empty, and its command would still succeed.
-[ ! -c /dev/stdin ] && [ ! -f /dev/stdin ] || { echo a startup file redirects standard input >&2; exit 1; }
+if [ -c /dev/stdin ] || [ -f /dev/stdin ]; then echo a startup file redirects standard input >&2; exit 1; fi
 # A background job of a startup file could print into the answer, so it has to end first.
 j='' joined=0
 { read -r j </proc/$$/task/$$/children; } 2>/dev/null

@@ -164,6 +164,7 @@ public static class ClusterRestorePlan
                 {
                     Repository = set.Repository,
                     StopsAtGap = facts.StopsAtGap,
+                    NotAfter = facts.Path.Gap is null ? null : facts.Time,
                 },
                 CheckRecoveredData.Plan(target, server, goal, set, postgres),
                 SetServicePasswords.Plan(target.Node, server, servers, facts.Zabbix.Select(one => one.Node))

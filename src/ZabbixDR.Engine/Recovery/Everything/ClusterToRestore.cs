@@ -26,6 +26,8 @@ internal sealed record ClusterToRestore(
     IReadOnlyList<ServerToRecover> Replicas,
     IReadOnlyList<MemberToRejoin> Members)
 {
+    public DateTimeOffset? Time { get; init; }
+
     /// <summary>The target that PostgreSQL gets.</summary>
     public RecoveryTarget Goal { get; init; } = RecoveryTarget.Latest;
 
@@ -103,6 +105,7 @@ internal sealed record ClusterToRestore(
             Layouts = [.. hosts.Select(host => (host.Node, host.Layout.Expected))],
             Move = hosts.First(host => host.Node.Name == target.Node.Name).Move,
             Snapshot = snapshot,
+            Time = request.Time,
             Goal = path.Gap is null ? search.Target : RecoveryTarget.Latest,
 
             // Another repository may have the segment whole. The run's error tells.

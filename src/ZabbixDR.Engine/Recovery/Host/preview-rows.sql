@@ -15,10 +15,12 @@ WITH written (action, relname, content, field, present, old, conflict) AS (
         AND relname !~ ALL (ARRAY[:'recorded', '_discovery$|^(functions|profiles)$'])
 ), masked AS (
     SELECT *, field ~ 'passw|passphrase|secret|psk|token|private_?key|session_key|community|^(headers|posts|image)$'
-        OR field = 'query_fields' OR field ~ '^value' AND (
+        OR field IN ('query_fields', 'exec_params') OR field = 'sendto' AND concat(present, old) ~ '://'
+        OR field ~ '^value' AND (
             relname ~ '^(media_type_param|script_param|item_parameter|http\w+_field)$'
             OR relname ~ 'macro$' AND '1' IN (coalesce(present->>'type', ''), coalesce(old->>'type', ''))
-            OR concat(present->>'macro', old->>'macro', content->>'name') ~* 'pass|pwd|secret|token|key|community')
+            OR concat(present->>'macro', old->>'macro', content->>'name')
+                ~* 'pass|pwd|secret|token|key|community|auth|priv|psk')
         AS is_secret
     FROM written
 )
@@ -28,7 +30,8 @@ FROM (
     SELECT action, pg_temp.host_of(content), pg_temp.label(relname, content), field, texts[1], texts[2], conflict
     FROM masked, LATERAL (
         SELECT array_agg(CASE WHEN is_secret AND value <> '' THEN '******'
-            ELSE regexp_replace(value, '(://[^/:@\s]*:)[^/\s]*@', '\1******@', 'g') END ORDER BY number)
+            ELSE regexp_replace(regexp_replace(value, '((?:^|://)[^/:@\s]*:)[^/\s]*@', '\1******@', 'g'),
+                '([?&][\w-]*(?:token|key|secret|pass|sig|auth)[\w-]*=)[^&\s]*', '\1******', 'gi') END ORDER BY number)
         FROM (VALUES (1, present->>field), (2, old->>field)) pair (number, value)) pair (texts)
     UNION ALL SELECT DISTINCT 'Conflict', host, '', NULL, NULL, NULL, obstacle FROM obstacles
     UNION ALL SELECT 'Conflict', NULL, '', NULL, NULL, NULL, conflict || ' was changed again since'

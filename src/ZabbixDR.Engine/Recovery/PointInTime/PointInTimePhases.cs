@@ -110,7 +110,7 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
         RecoverToTarget.Plan(Target, _copy, Request.Target) with
         {
             Repository = Set.Repository,
-            StopsAtGap = Request.StopAtWalGap && Request.Target.Kind == RecoveryTargetKind.Latest,
+            StopsAtGap = recovery.Path.Gap is not null && Request.Target.Kind == RecoveryTargetKind.Latest,
         },
         CheckRecoveredData.Plan(Target, _copy, Request.Target, Set, Postgres),
     ];

@@ -276,11 +276,12 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
     private RecoveryVerdict Latest()
     {
         // In each repository only the window that reaches furthest counts: a window that ends at a hole is not the
-        // latest state.
+        // latest state. Without a primary, a repository without a hole may just be days behind.
         var window = _followed.GroupBy(window => window.Repository)
             .Select(repository => repository.MaxBy(window => window.ToLsn)!)
-            .OrderBy(window => window.Hole is not null)
+            .OrderBy(window => window.Hole is not null && windows.Read.Cluster.Primary is not null)
             .ThenByDescending(window => window.ToLsn)
+            .ThenBy(window => window.Hole is not null)
             .ThenBy(window => window.Repository)
             .First();
         var newest = $"{SetsOf(window).Last().Label} is the newest usable backup set";

@@ -25,7 +25,7 @@ internal sealed partial record RepositoryDamage(string Finding, PgBackRestBackup
         var failed = new RecoverySearch(target, path.Set.Label, path.Set.Repository, path.Timeline);
         return await FindAsync(deployment, failed, failure.CameBack, cancellation).ConfigureAwait(false) switch
         {
-            { Other: { } set } damage => failure.With(
+            { Other: { } set } damage => failure.WithOnly(
                 $"{damage.Finding} Repeat the command with: -BackupSet {set.Label} -Repository {set.Repository}"),
             { } damage => failure.With(damage.Finding),
             null => failure,

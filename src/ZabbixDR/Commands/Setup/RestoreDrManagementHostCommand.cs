@@ -3,7 +3,6 @@ using System.Management.Automation;
 using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
-using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Setup;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;

@@ -2,7 +2,6 @@ using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Config;
-using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Tests.Observation;
 

@@ -53,6 +53,15 @@ public sealed class RepositoryDamageTests
     }
 
     [Fact]
+    public async Task A_repository_that_is_behind_does_not_win_over_one_with_a_later_gap()
+    {
+        var windows = await Filled(new() { LostInSecond = [new(1, 9), new(1, 10)] }).ReadAsync(damaged: Damaged(10));
+        var search = new RecoverySearch(RecoveryTarget.Latest, null, null, null) { StopsAtGap = true };
+
+        Assert.Equal(1, new ChooseRecoveryPath(windows, search, null).Choose().Path!.Set.Repository);
+    }
+
+    [Fact]
     public async Task A_time_after_a_gap_needs_the_switch_and_ends_before_the_gap()
     {
         var target = RecoveryTarget.To(ArchivedCluster.At(9.5), exclusive: false);

@@ -41,7 +41,7 @@ public sealed class DroppedChunksTests(LabFixture fixture) : IAsyncLifetime
 
         var undone = fixture.Session.Run(
             $"""
-            $period = Find-PgRecoveryTarget '{since}' -User Admin -All -ArchiveWal | Select-Object -Last 1
+            $period = @(Find-PgRecoveryTarget '{since}' -User Admin -All -ArchiveWal)[-1]
             $drops = Find-PgRecoveryTarget '{since}' -Table history*, trends*
             @($period; $drops) | Undo-ZabbixChange -Confirm:$false
             """).Require().As<ZabbixChangeUndo>();

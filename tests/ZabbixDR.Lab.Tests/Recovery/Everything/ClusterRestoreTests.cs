@@ -84,6 +84,40 @@ public sealed class ClusterRestoreTests(LabFixture fixture) : IAsyncLifetime
             StringComparison.Ordinal);
     }
 
+    // pgBackRest delivers such a segment, and PostgreSQL takes its first bad record for the end of the WAL.
+    [Fact]
+    public async Task A_segment_with_changed_bytes_ends_no_rebuild_silently_also_after_its_repair()
+    {
+        const string Change = """
+            file=$(find /mnt/backup/ -name "$1-*"); cp -a "$file" /mnt/backup/whole; echo "$file" >/mnt/backup/name
+            as() { runuser -u postgres -- pgbackrest --stanza=zabbix-cluster --no-archive-async "$@"; }
+            as archive-get "$1" "/var/tmp/$1"; rm "$file"
+            printf changed! | dd of="/var/tmp/$1" bs=1 seek=9000 conv=notrunc
+            as archive-push "/var/tmp/$1"; mv "$(find /mnt/backup/ -name "$1-*")" "$file"
+            """;
+        var primary = await Lab.LeaderAsync();
+        Run("Backup-DrConfiguration -Topology $t");
+        await QueryAsync(primary, "CREATE TABLE archived AS SELECT generate_series(1, 1000) n");
+        var segment = await QueryAsync(primary, "SELECT pg_walfile_name(pg_switch_wal())");
+        await UntilAsync(primary, $"SELECT last_archived_wal >= '{segment}' FROM pg_stat_archiver", "t");
+        await Lab.ExecCheckedAsync(primary, "sh", "-ec", Change, "sh", segment);
+        await Task.WhenAll(Lab.Plan.Sites.Select(site => Lab.KillAsync(site)));
+        foreach (var site in Lab.Plan.Sites) await Lab.ReplaceAsync(site);
+
+        using var session = ModuleSession.Open();
+        session.Run($"Connect-DrDeployment {Lab.TopologyFile}").Require();
+        var error = Type("Restore-DrCluster").SingleError.Exception.Message;
+        var advised = System.Text.RegularExpressions.Regex.Match(error, @"Stop-DrRun (\S+); .*? -StopAtWalGap");
+        Assert.True(advised.Success, error);
+        await Lab.ExecCheckedAsync(primary, "sh", "-ec", "cd /mnt/backup; cp -a whole $(cat name)");
+        Assert.Contains(segment, Type($"Resume-DrRun {advised.Groups[1]}").SingleError.Exception.Message);
+        Type(advised.Value).Require();
+
+        Assert.Equal("1000", await QueryAsync(await Lab.LeaderAsync(), "SELECT count(*) FROM archived"));
+
+        ScriptRun Type(string command) => session.Run($"$ConfirmPreference = 'None'; {command}");
+    }
+
     // As after a failover during which the repository was away: the old timeline lacks its end.
     private async Task<string> LoseSegmentBeforeSwitchoverAsync(string primary)
     {

@@ -16,7 +16,7 @@ while [ -n "$folder" ]; do
     fi
     folder=${folder%/*}
 done
-[ -d "$target" ] && [ -w "$target" ] || say "$target is no folder of $(id -un)"
+[ -w "$target/." ] || say "$target is no folder of $(id -un)"
 [ ! -L pg_wal.new ] || say movable
 
 # The old host's WAL may have the last commits that were never archived.

@@ -36,6 +36,9 @@ internal sealed record RecoverToTarget : StandaloneServerStep
     /// <summary>Whether the end of the archive may be a damaged segment.</summary>
     public bool StopsAtGap { get; init; }
 
+    /// <summary>The time that was asked for, if only the storage's clock says that a gap comes first.</summary>
+    public DateTimeOffset? NotAfter { get; init; }
+
     /// <param name="server">The server to recover.</param>
     /// <param name="standalone">How PostgreSQL is started.</param>
     /// <param name="target">Where the recovery stops.</param>
@@ -83,7 +86,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
                 throw LastWalMissing(missing);
             }
 
-            return log.HasReached(Target)
+            return log.HasReached(Target) && !(log.LastTransactionAt > NotAfter)
                 ? StepState.Done(Describe(log)) with { Facts = Facts(log) }
                 : throw RecoveryMissed(log);
         }
