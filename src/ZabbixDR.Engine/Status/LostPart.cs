@@ -81,7 +81,7 @@ internal static class LostPart
     private static DrScenario? Etcd(Situation now)
     {
         var state = now.State;
-        
+
         // A refused login says nothing about a member, and must not hide one that is down.
         var members = state.Readings.Etcd.OrderBy(member => member.Endpoint.State == EtcdEndpointState.Refused);
         return LostQuorum.Alarm(now, Of(now, "")) ?? First(members, member => member.Endpoint switch

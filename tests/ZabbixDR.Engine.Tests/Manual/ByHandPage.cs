@@ -114,6 +114,8 @@ internal static partial class ByHandPage
 
     private static string Negated(string condition) => condition switch
     {
+        "the repository needs keys" => "the repository needs no access key",
+        "the repository has copies" => "the repository has no copies of the archives",
         "the repository has a host" => "the repository has no host",
         "the login to etcd is by certificate" => "you log in to etcd with a password",
         _ => throw new ArgumentException($"Write the opposite of '{condition}' here.", nameof(condition)),

@@ -32,7 +32,7 @@ internal sealed class EtcdRepairPossible : NodeCheck<Fact<string>>
             var unit = new NodePaths(context.Deployment.Topology, layout).EtcdUnit;
             var member = await MemberToRejoin.ReadAsync(node, unit, run: "", cancellation).ConfigureAwait(false);
             await FencedMember.RehearseAsync(context.Deployment, node.Name.Equals, cancellation).ConfigureAwait(false);
-        var size = await member.RequireRoomAsync(cancellation).ConfigureAwait(false);
+            var size = await member.RequireRoomAsync(cancellation).ConfigureAwait(false);
             return $"{ByteSize.ToText(size)}, settings in {member.Config.ConfigFile ?? unit}";
         }).ConfigureAwait(false);
 

@@ -35,5 +35,5 @@ internal sealed class ForcedCommand
     private static DrException ExitCodeHidden(string node) => DrException.Of(
         DrErrorKind.Precondition, node, "Checking the login",
         "sshd's forced command (ForceCommand, or command= of the key) reports a failed command as a success",
-        "Make that script exit with the code of $SSH_ORIGINAL_COMMAND, or exempt this account from it.");
+        "Make that script exit with the code of the original command, or exempt this account from it.");
 }

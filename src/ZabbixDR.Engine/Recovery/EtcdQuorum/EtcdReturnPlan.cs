@@ -40,8 +40,7 @@ internal static class EtcdReturnPlan
         if (members.FirstOrDefault(member => member.IsLearner || !healthy.Contains(member.Node ?? "")) is { } sick)
         {
             var refusal = EtcdRepairErrors.EtcdHasQuorum(healthy, sick);
-            throw state.Nodes.Any(node => node.Name == sick.Node && node.DeadJumpHost is not null)
-                || sick.Node is { } name && IsHidden(state.Readings.Etcd.First(one => one.Name == name))
+            throw state.Readings.Etcd.Any(one => one.Name == sick.Node && IsHidden(one))
                 ? refusal.WithOnly("Its jump host does not answer, so it may be healthy. Follow Get-DrScenario.")
                 : refusal;
         }

@@ -40,8 +40,8 @@ public sealed class ZabbixUndo<T>
     public string? WhyNothing => (_configuration, HasAddedValues, _parts.Sum(part => part.ValuesFound)) switch
     {
         (not null, _, _) or (_, true, _) => null,
-        (_, _, 0) => "Nothing came back: the copy has no values that these transactions have affected. To find "
-            + "deletions of values: Find-PgRecoveryTarget -After 1d -Table history*, trends*",
+        (_, _, 0) => "Nothing came back: the copy has no values that these transactions have affected. Pipe in "
+            + "the deletions of the values instead: Find-PgRecoveryTarget -After 1d -Table history*, trends*",
         (_, _, var found) => $"Nothing came back: production has the {found} values of the copy already, except those "
             + "that a warning names.",
     };

@@ -1,7 +1,7 @@
 -- Prints what was just written, and what is in its way, as lines of JSON. No secret leaves the server.
 WITH written (action, relname, content, field, present, old, conflict) AS (
     SELECT 'Revert', relname, deleted.content, name, present.content, deleted.content,
-        CASE WHEN is_conflict THEN 'it was changed again since; -Force overwrites that' END
+        CASE WHEN is_conflict THEN 'it was changed again since, so the undo needs -Force' END
     FROM fields JOIN present USING (relname, key) JOIN deleted USING (id, relname)
     WHERE format('%s.%s', relname, name) !~ :'derived'
 
@@ -27,7 +27,13 @@ WITH written (action, relname, content, field, present, old, conflict) AS (
 SELECT to_jsonb(shown.*)
     || jsonb_build_object('Action', array_position('{Restore, Revert, Remove, Conflict}', "Action") - 1)
 FROM (
-    SELECT action, pg_temp.host_of(content), pg_temp.label(relname, content), field, texts[1], texts[2], conflict
+    SELECT action, pg_temp.host_of(content), CASE relname
+            WHEN 'hosts_templates' THEN concat('link to template ', (
+                SELECT host FROM :"schema".hosts WHERE hostid = (content->>'templateid')::bigint))
+            WHEN 'hosts_groups' THEN concat('membership of group ', (
+                SELECT name FROM :"schema".hstgrp WHERE groupid = (content->>'groupid')::bigint))
+            ELSE pg_temp.label(relname, content) END,
+        field, texts[1], texts[2], conflict
     FROM masked, LATERAL (
         SELECT array_agg(CASE WHEN is_secret AND value <> '' THEN '******'
             ELSE regexp_replace(regexp_replace(value, '((?:^|://)[^/:@\s]*:)[^/\s]*@', '\1******@', 'g'),

@@ -31,7 +31,7 @@ internal static class SimulatedLooks
             ("journalctl", _) => Ok(),
             ("sed" or "ls", [.., "--", var path]) when path.StartsWith("/etc/pgbackrest", StringComparison.Ordinal) =>
             new CommandResult(2, "", $"{path}: No such file or directory"),
-        ("cat", ["/etc/os-release"]) => Ok("ID=debian\nPRETTY_NAME=\"Debian\"\n"),
+            ("cat", ["/etc/os-release"]) => Ok("ID=debian\nPRETTY_NAME=\"Debian\"\n"),
             ("cat", ["--", _, _, .. var marks]) => Marks(node, marks),
             ("cat", ["--", var path]) => node.Files.Text(path) is { } text ? Ok(text) : Missing("cat", path),
             ("stat", [_, "--", var path]) => Stat(node, path),
