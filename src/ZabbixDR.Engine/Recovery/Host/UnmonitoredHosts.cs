@@ -49,7 +49,7 @@ internal static class UnmonitoredHosts
             var query = $"SELECT host::text {ofHosts} AND status = 0 AND monitored_by = 2 AND NOT EXISTS ("
                 + $"SELECT FROM {schema}.host_proxy link WHERE link.hostid = hosts.hostid)";
             var waited = ElapsedTimer.StartNew();
-            var left = await Poll.Every(s_pause)
+            var left = await Poll.UpTo(s_pause)
                 .UntilAsync(() => SelectAsync(query), names => names is [] || waited.Elapsed > s_patience, cancellation)
                 .ConfigureAwait(false);
             const string Cure = "Zabbix has given them no proxy of their group. If the group is online, restart the "

@@ -64,7 +64,7 @@ internal sealed class ValueMerge(CopyTransaction transaction, ZabbixSchema schem
         var isSame = string.Join(" AND ", table.Key.Select(column => $"there.{column} = came.{column}"));
         var merge = For(s_merge).Replace("@same@", isSame, StringComparison.Ordinal);
         var (added, size, told) = (0L, FirstSlice, new HashSet<string>());
-        while (await Poll.Every(s_pause).UntilAsync(TryAsync, one => one.Rows == 0 || one.Added >= 0, cancellation)
+        while (await Poll.UpTo(s_pause).UntilAsync(TryAsync, one => one.Rows == 0 || one.Added >= 0, cancellation)
             .ConfigureAwait(false) is { Rows: > 0 } slice)
         {
             added += slice.Added;
