@@ -55,6 +55,7 @@ public sealed class ReleasedNamesTests
             from length in Enumerable.Range(1, words[1].Length)
             group Resolve(command, words[1]) by (command, Prefix: words[1][..length].ToLowerInvariant()) into meant
             where meant.Distinct().Count() == 1 && Resolve(meant.Key.command, meant.Key.Prefix) != meant.First()
+            where meant.Key.Prefix != "wa" // PowerShell's own alias of -WarningAction.
             select $"{meant.Key.command} -{meant.Key.Prefix}";
 
         Assert.Equal(

@@ -60,9 +60,7 @@ namespace ZabbixDR.Commands.Recovery;
 public sealed class RestoreDrClusterCommand : RunCmdlet
 {
     /// <summary>Node on which PostgreSQL is restored. It becomes the primary. Default: the first one.</summary>
-    [Parameter(Position = 0)]
-    [ArgumentCompleter(typeof(NodeCompleter))]
-    [ValidateNotNullOrEmpty]
+    [Parameter(Position = 0), ArgumentCompleter(typeof(NodeCompleter)), ValidateNotNullOrEmpty]
     public string? Node { get; set; }
 
     /// <summary>Timeline to follow, if the archive has several ends. Get-PgRecoveryWindow lists them.</summary>
@@ -75,43 +73,33 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
     /// Time to recover to, with its offset. The configuration archive and the etcd snapshot are then the last ones
     /// before it. Default: the end of the archived WAL.
     /// </summary>
-    [Parameter]
-    [Moment]
-    [ValidateNotNullOrEmpty]
+    [Parameter, Moment, ValidateNotNullOrEmpty]
     public string? TargetTime { get; set; }
 
     /// <summary>Label of the backup set. Default: the last one before the target.</summary>
-    [Parameter]
-    [ArgumentCompleter(typeof(SeenCompleter<PgBackRestBackup>)), Form(TextForm.BackupLabel)]
+    [Parameter, ArgumentCompleter(typeof(SeenCompleter<PgBackRestBackup>)), Form(TextForm.BackupLabel)]
     public string? BackupSet { get; set; }
 
     /// <summary>
     /// Path of the configuration archive, or NODE:PATH of a copy, as in Location of Get-DrConfigurationBackup. Default:
     /// for each node, the newest one in configuration.directory that has its files.
     /// </summary>
-    [Parameter]
-    [ArgumentCompleter(typeof(ConfigurationBackupCompleter))]
-    [ValidateNotNullOrEmpty]
+    [Parameter, ArgumentCompleter(typeof(ConfigurationBackupCompleter)), ValidateNotNullOrEmpty]
     public string? ArchivePath { get; set; }
 
     /// <summary>Number of the repository. Default: the one that answers and reaches furthest.</summary>
-    [Parameter]
-    [ValidateRange(1, 256)]
+    [Parameter, ValidateRange(1, 256)]
     public int? Repository { get; set; }
 
     /// <summary>
     /// For a bucket with versioning: a time before its objects were deleted or overwritten, with its offset. A run
     /// between the other two brings back what the bucket had then. It removes no version that has data.
     /// </summary>
-    [Parameter]
-    [Moment]
-    [ValidateNotNullOrEmpty]
+    [Parameter, Moment, ValidateNotNullOrEmpty]
     public string? RepositoryTime { get; set; }
 
     /// <summary>Time zone of a time without an offset, such as Europe/Berlin.</summary>
-    [Parameter]
-    [ArgumentCompleter(typeof(TimeZoneCompleter))]
-    [ValidateNotNullOrEmpty]
+    [Parameter, ArgumentCompleter(typeof(TimeZoneCompleter)), ValidateNotNullOrEmpty]
     public string? TimeZone { get; set; }
 
     /// <summary>Recovers up to a missing or damaged WAL segment, and loses what was archived after it.</summary>

@@ -1,8 +1,6 @@
 using System.Collections;
 using System.Management.Automation;
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Setup;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
@@ -38,7 +36,7 @@ namespace ZabbixDR.Commands.Setup;
 /// <seealso cref="Configuration.BackupDrConfigurationCommand"/>
 [Cmdlet(VerbsData.Restore, "DrManagementHost", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
 [OutputType(typeof(DrManagementHost))]
-public sealed partial class RestoreDrManagementHostCommand : AccessCmdlet
+public sealed class RestoreDrManagementHostCommand : AccessCmdlet
 {
     private SessionAccess? _session;
 
@@ -108,8 +106,10 @@ public sealed partial class RestoreDrManagementHostCommand : AccessCmdlet
     protected override async Task EndAsync(CancellationToken cancellation)
     {
         _session = Login.With(null, AcceptNewHostKey, MyInvocation.MyCommand.Name);
-        var key = GivenSecret.Read(_session, FileSystemPath, Key, "the key", cancellation);
-        var request = new ManagementHostRequest(FileSystemPath(Directory), FromNode, Access, Options(cancellation), key)
+        var given = new GivenSecrets(_session, FileSystemPath);
+        var key = given.Read(Key, "the key", cancellation);
+        var options = given.OfRepository(RepositoryPath, RepositoryOption, Parse(RepositoryTime), cancellation);
+        var request = new ManagementHostRequest(FileSystemPath(Directory), FromNode, Access, options, key)
         {
             SshPort = SshPort,
             RunAs = RunAs,
@@ -132,25 +132,4 @@ public sealed partial class RestoreDrManagementHostCommand : AccessCmdlet
 
     private DateTimeOffset? Parse(string? time) =>
         time is null ? null : Engine.Recovery.Targets.TargetTime.Parse(time, TimeZone);
-
-    private Dictionary<string, Secret> Options(CancellationToken cancellation)
-    {
-        var options = new Dictionary<string, Secret>(StringComparer.Ordinal);
-        foreach (DictionaryEntry option in RepositoryOption)
-        {
-            var name = Prefix().Replace($"{option.Key}".ToLowerInvariant(), "");
-            options[name] = GivenSecret.Read(_session!, FileSystemPath, option.Value, name, cancellation);
-        }
-
-        options["path"] = new(RepositoryPath);
-        if (Parse(RepositoryTime) is { } time)
-        {
-            options["target-time"] = new($"{time:u}".Replace("Z", "+00", StringComparison.Ordinal));
-        }
-
-        return options;
-    }
-
-    [GeneratedRegex("^repo[0-9]*-")]
-    private static partial Regex Prefix();
 }
