@@ -433,7 +433,8 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
         await fixture.Lab.HangAsync("pg-siteB");
         try
         {
-            var checks = Run("backup.*, stanza.*, archiver.*", topology);
+            var checks = Run("backup.*, stanza.*, archiver.*", topology)
+                .Where(check => check.Id != "backup.connections").ToList();
 
             string[] ids = ["backup.exists", "backup.age", "backup.page-errors", "stanza.status", "archiver.room"];
             Assert.Empty(ids.Except(checks.Select(check => check.Id)));

@@ -37,9 +37,8 @@ public sealed class TopologyComparisonTests(LabFixture fixture)
         AssertFails(
             One(checks, "patroni.configFile", "pg-siteA"), "/etc/patroni/other.yml", fixture.Lab.HostPaths.PatroniFile);
         AssertFails(One(checks, "pgbackrest.retention.full", "pg-siteA"), "3", "2");
-        AssertFails(One(checks, "etcd.members", "etcd-two"), "etcd-two", "absent");
-        var stranger = Assert.Single(checks, check => check.Id == "etcd.members" && check.Node is null);
-        Assert.Equal("etcd-2 at 10.77.2.12", stranger.Actual);
+        // As in readiness, a member of etcd is known by its address.
+        Assert.Equal(CheckStatus.Pass, One(checks, "etcd.members", "etcd-two").Status);
         // Patroni's members cannot be told: the cluster there is another's.
         Assert.Equal(CheckStatus.Error, One(checks, "patroni.members", null).Status);
         Assert.Equal(CheckStatus.Pass, One(checks, "node.roles", "zbx-siteA").Status);

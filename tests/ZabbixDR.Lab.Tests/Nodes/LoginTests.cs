@@ -52,7 +52,7 @@ public sealed class LoginTests(LabFixture fixture) : IAsyncLifetime
         var (state, reason) = Look(locked);
         Assert.Equal(NodeState.Refused, state);
         Assert.Contains(
-            $"Reading the private key {locked} on {Node} failed: it is encrypted, and no passphrase is known. "
+            $"Reading the private key {locked} failed: it is encrypted, and no passphrase is known. "
                 + "Set access.identityPassphrase",
             reason,
             StringComparison.Ordinal);

@@ -110,7 +110,7 @@ public sealed class RightsTests(LabFixture fixture, WatcherRights rights) : ICla
         var backup = fixture.Session.Run(
             "param($t) Invoke-PgBackRestBackup -Type Incr -Topology $t -Confirm:$false", _topology).SingleError;
         Assert.StartsWith("BecomeRefused,", backup.FullyQualifiedErrorId, StringComparison.Ordinal);
-        Assert.Contains("New-DrSudoRule", backup.Exception.Message, StringComparison.Ordinal);
+        Assert.Contains("profile Operate", backup.Exception.Message, StringComparison.Ordinal);
 
         foreach (var node in rights.Rule.Nodes)
         {
