@@ -12,31 +12,32 @@ namespace ZabbixDR.Engine.Nodes.Processes;
 /// </remarks>
 internal static class TerminalLifeline
 {
-    // script(1) ends with 0 when it is terminated, in spite of -e. So the command's success travels as another code.
-    private const string Encoding = "e=$?; case $e in 0) exit 250 ;; 250) exit 1 ;; esac; exit $e";
-    private const string Decoding = "\"$@\"; e=$?; case $e in 250) exit 0 ;; 0) exit 143 ;; esac; exit $e";
+    // script(1) ends with 0 when it is terminated, in spite of -e. Only its message tells. No shell may stand
+    // between it and sudo, or a program that ignores signals would survive.
+    private const string Decoding =
+        "exec 4>&1 5>&2; said=$(\"$@\" 2>&1); e=$?; case $e$said in 0*terminated*) exit 143 ;; esac; exit $e";
 
     private const string Script =
         """
-        command -v script >/dev/null || exec sh -c "$1" </dev/null
-        exec 3<&0 4>&1 5>&2 </dev/null
+        command -v script >/dev/null || exec sh -c "exec $1 >&4 2>&5 4>&- 5>&-" </dev/null
+        exec 3<&0 </dev/null
         ( (trap '' HUP INT TERM
         while read -r line; do :; done
         exec </dev/null
         [ -e /proc/$$ ] || exit
         kill -s TERM $$; sleep 5; kill -s KILL $$) <&3 >/dev/null 2>&1 3<&- 4>&- 5>&- &)
         export SHELL=/bin/sh
-        exec script -qec "{ $1; } </dev/null >&4 2>&5 4>&- 5>&-" /dev/null >/dev/null 2>&1 3<&-
+        exec script -qec "exec $1 </dev/null >&4 2>&5 4>&- 5>&-" /dev/null >/dev/null 3<&-
         """;
 
     // For a program that reads the caller's input and ends with it. Some hosts allow sudo only on a terminal
     // (requiretty).
     private const string ConversationScript =
         """
-        command -v script >/dev/null || exec sh -c "$1"
-        exec 3<&0 4>&1 5>&2
+        command -v script >/dev/null || exec sh -c "exec $1 >&4 2>&5 4>&- 5>&-"
+        exec 3<&0
         export SHELL=/bin/sh
-        exec script -qec "{ $1; } <&3 >&4 2>&5 3<&- 4>&- 5>&-" /dev/null </dev/null >/dev/null 2>&1
+        exec script -qec "exec $1 <&3 >&4 2>&5 3<&- 4>&- 5>&-" /dev/null </dev/null >/dev/null
         """;
 
     /// <summary>
@@ -55,6 +56,6 @@ internal static class TerminalLifeline
     private static string[] Through(string script, IReadOnlyList<string> arguments) =>
     [
         "sh", "-c", Decoding, "zabbixdr", "sh", "-c", script, "zabbixdr",
-        $"{ShellQuoting.Quote(arguments)}; {Encoding}",
+        ShellQuoting.Quote(arguments),
     ];
 }
