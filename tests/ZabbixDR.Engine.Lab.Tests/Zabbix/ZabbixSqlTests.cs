@@ -473,7 +473,7 @@ public sealed partial class ZabbixSqlTests(PlainPostgres postgres) : IClassFixtu
         var server = new QueriedServer(postgres.Node, await postgres.CreateAsync(version), IsCopy: true);
 
         var (before, unread) = await DataSurvey.ReadZabbixAsync(server, default);
-        var changed = await server.OnZabbixAsync<Dictionary<string, long>>(
+        var changed = await new ChangedServer(server).OnZabbixAsync<Dictionary<string, long>>(
             EmbeddedText.Read("prepare-zabbix.sql"), new { Housekeeper = true, Alerts = true, Nodes = true }, default);
 
         Assert.Empty(unread.Concat(changed.ListFailures()));
