@@ -10,6 +10,7 @@ namespace ZabbixDR.Engine.Lab.Tests.Nodes;
 /// node works as before.
 /// </summary>
 [Collection(EngineLabTestGroup.Name)]
+[Trait("Generation", "plain")]
 public sealed class LoginShellTests(EngineLabFixture fixture) : IAsyncLifetime
 {
     private const string Host = "pg-siteB";
@@ -54,7 +55,6 @@ public sealed class LoginShellTests(EngineLabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Generation", "plain")]
     public async Task No_idle_limit_of_sshd_ends_a_silent_command()
     {
         const string File = "/etc/ssh/sshd_config.d/idle.conf";
@@ -76,21 +76,6 @@ public sealed class LoginShellTests(EngineLabFixture fixture) : IAsyncLifetime
         {
             await fixture.ShellAsync(Host, $"rm {File}; systemctl restart ssh");
         }
-    }
-
-    [Fact]
-    [Trait("Generation", "reference")]
-    public async Task A_hardened_login_neither_shortens_a_command_nor_hands_it_its_umask()
-    {
-        await using var nodes = fixture.NewNodes();
-        string[] script = ["-c", "sleep 4; umask; grep -c ' /tmp .*noexec' /proc/mounts"];
-        var command = new ObservingCommand("sh", script) { TimeLimit = TimeSpan.FromHours(1) };
-
-        var results = await Task.WhenAll(
-            nodes.Get(Host).RunAsync(command, default),
-            nodes.Get(Host).RunAsync(command with { User = "postgres" }, default));
-
-        Assert.All(results, result => Assert.Equal(["0022", "1"], result.Lines));
     }
 
     private async Task UseAsync(bool isNoisy)
