@@ -53,7 +53,7 @@ public static class MarkdownPage
     }
 
     private static string FileOf(string name) => name.StartsWith("about_", StringComparison.Ordinal)
-        ? $"../../src/ZabbixDR/en-US/{name}.help.txt"
+        ? $"../../../src/ZabbixDR/en-US/{name}.help.txt"
         : $"{name}.md";
 
     private static void AppendProperties(StringBuilder page, IReadOnlyList<OutputProperty> properties)

@@ -28,7 +28,7 @@ switch (args)
 if (args is ["--help"] or ["-h"])
 {
     Console.WriteLine("""
-        Measures the figures of docs/benchmarks.md. Run as root. snapshot, snapshot-status and info need the lab's
+        Measures the figures of docs/reference/benchmarks.md. Run as root. snapshot, snapshot-status and info need the lab's
         root tree (ZabbixDR.Lab up, once), and import needs no lab. readiness, report, first-command, configuration,
         recovery, distance, history, undo, undo-hosts, search, failover, site, cluster and ssh need a lab that is up:
         default, or the one that ZABBIXDR_LAB names. history, undo, undo-hosts, search, failover, site and

@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace ZabbixDR;
 
-// The properties that scripts of earlier releases read: see docs/upgrading.md.
+// The properties that scripts of earlier releases read: see docs/guide/upgrading.md.
 
 public partial record DrCheck
 {

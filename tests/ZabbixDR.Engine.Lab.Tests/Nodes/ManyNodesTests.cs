@@ -6,7 +6,7 @@ namespace ZabbixDR.Engine.Lab.Tests.Nodes;
 
 /// <summary>
 /// Two hundred nodes at once: more names than the lab has hosts, each with a connection of its own. What was measured
-/// stands in docs/benchmarks.md.
+/// stands in docs/reference/benchmarks.md.
 /// </summary>
 [Collection(EngineLabTestGroup.Name)]
 public sealed class ManyNodesTests(EngineLabFixture fixture, ITestOutputHelper output)

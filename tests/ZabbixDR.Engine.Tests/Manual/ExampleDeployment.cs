@@ -6,11 +6,11 @@ using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Tests.Manual;
 
-/// <summary>The deployment of the complete file in docs/topology.md, on hosts with the layout of RHEL 9.</summary>
+/// <summary>The deployment of the complete file in docs/reference/topology.md, on hosts with the layout of RHEL 9.</summary>
 internal static class ExampleDeployment
 {
     public static string Text { get; } =
-        File.ReadAllText(InDocs("topology.md")).Split("```yaml\n")[1].Split("```")[0];
+        File.ReadAllText(InDocs("reference/topology.md")).Split("```yaml\n")[1].Split("```")[0];
 
     public static TopologyReadResult Read() => TopologyReader.Parse("/etc/zabbixdr/zabbixdr.yaml", Text);
 

@@ -43,7 +43,7 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>Follows docs/getting-started.md.</summary>
+    /// <summary>Follows docs/guide/getting-started.md.</summary>
     /// <param name="addition">What the operator appends to the discovered topology file.</param>
     protected async Task<DrTopology> AdoptAsync(string addition = "")
     {

@@ -3,7 +3,7 @@ namespace ZabbixDR.Lab;
 /// <summary>What happens on the lab for the manual's sample output, and which page shows which command.</summary>
 internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, CancellationToken cancellation)
 {
-    private const string Start = "docs/getting-started.md";
+    private const string Start = "docs/guide/getting-started.md";
     private const string SiteLost = "docs/recovery/site-lost.md";
     private const string Failover = "Invoke-DrFailover -To B -Fenced A";
     private const string HostsScript = "tests/ZabbixDR.Lab/Capture/change-hosts.ps1";
@@ -39,7 +39,7 @@ internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, Cance
         await phases.RunAsync("picture of the report", () => new ExternalCommand(
             "chromium", "--headless", "--no-sandbox", "--disable-gpu", "--hide-scrollbars", "--window-size=1000,1100",
             "--disable-background-networking", $"--user-data-dir={lab.Folder}/browser",
-            $"--screenshot={Repository.In("docs/report.png")}", $"file://{lab.OperatorFolder}/report.html")
+            $"--screenshot={Repository.In("docs/guide/report.png")}", $"file://{lab.OperatorFolder}/report.html")
         {
             Limit = TimeSpan.FromMinutes(2),
         }.RunCheckedAsync(cancellation));

@@ -121,7 +121,7 @@ public sealed class ReleasedNamesTests
     private static List<string> Exceptions(string list) => [.. Lines(list).Where(line => !line.StartsWith('#'))];
 
     private static void AssertExplained(params string[] names) => Assert.Contains(
-        Directory.GetFiles(Path.Combine(ModuleSession.RepositoryRoot, "docs"), "upgrading*.md")
+        Directory.GetFiles($"{ModuleSession.RepositoryRoot}/docs", "upgrading*.md", SearchOption.AllDirectories)
             .SelectMany(File.ReadLines),
         row => names.All(name => row.Contains($"`{name}`", StringComparison.Ordinal)));
 }

@@ -5,7 +5,7 @@ using ZabbixDR.Tests.Hosting;
 namespace ZabbixDR.Tests.Help;
 
 /// <summary>
-/// The commands and links in README, docs and about topics. The examples of the help are in the pages of docs/cmdlets.
+/// The commands and links in README, docs and about topics. The examples of the help are in the pages of docs/reference/cmdlets.
 /// </summary>
 public sealed partial class DocumentTests
 {
@@ -60,9 +60,21 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
+    public void The_index_of_the_packaged_manual_lists_every_page()
+    {
+        var manual = Path.Combine(Path.GetDirectoryName(ModuleSession.Manifest)!, "manual");
+        var listed = Link().Matches(File.ReadAllText(Path.Combine(manual, "README.md")))
+            .Select(link => link.Groups["path"].Value);
+
+        var pages = Directory.GetDirectories(manual).SelectMany(folder => Directory.GetFiles(folder, "*.md"));
+
+        Assert.Empty(pages.Select(page => Path.GetRelativePath(manual, page)).Except(listed));
+    }
+
+    [Fact]
     public void The_list_of_all_commands_has_every_cmdlet()
     {
-        var list = File.ReadAllText(Path.Combine(s_docs, "cmdlets.md"));
+        var list = File.ReadAllText(Path.Combine(s_docs, "reference", "cmdlets.md"));
 
         Assert.All(Staged.Exported, cmdlet => Assert.Contains($"| [{cmdlet.Name}](cmdlets/{cmdlet.Name}.md) |", list));
     }

@@ -62,7 +62,7 @@ public sealed class HelpTests(SharedSession shared) : IClassFixture<SharedSessio
     public void The_committed_pages_are_those_that_the_code_gives()
     {
         var generated = Pages(Path.Combine(ModuleSession.RepositoryRoot, "out", "help", "cmdlets"));
-        var committed = Pages(Path.Combine(ModuleSession.RepositoryRoot, "docs", "cmdlets"));
+        var committed = Pages(Path.Combine(ModuleSession.RepositoryRoot, "docs", "reference", "cmdlets"));
 
         Assert.NotEmpty(generated);
         Assert.Equal(generated.Keys, committed.Keys);
@@ -70,7 +70,7 @@ public sealed class HelpTests(SharedSession shared) : IClassFixture<SharedSessio
             generated,
             page => Assert.True(
                 committed[page.Key] == page.Value,
-                $"docs/cmdlets/{page.Key} is stale: dotnet build src/ZabbixDR -t:Stage writes it; commit it."));
+                $"docs/reference/cmdlets/{page.Key} is stale: dotnet build src/ZabbixDR -t:Stage writes it; commit it."));
     }
 
     private static SortedDictionary<string, string> Pages(string folder) =>

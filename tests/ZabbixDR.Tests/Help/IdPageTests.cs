@@ -13,8 +13,8 @@ public sealed partial class IdPageTests
     [InlineData("checks.md")]
     [InlineData("errors.md")]
     public void The_committed_page_is_the_one_that_the_code_gives(string page) => Assert.True(
-        Generated(page) == File.ReadAllText(Path.Combine(s_root, "docs", page)),
-        $"docs/{page} is stale: dotnet build src/ZabbixDR -t:Stage writes it; commit it.");
+        Generated(page) == File.ReadAllText(Path.Combine(s_root, "docs", "reference", page)),
+        $"docs/reference/{page} is stale: dotnet build src/ZabbixDR -t:Stage writes it; commit it.");
 
     [Fact]
     public void The_page_has_exactly_the_errors_that_the_code_raises()
