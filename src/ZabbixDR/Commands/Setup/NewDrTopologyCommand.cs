@@ -20,6 +20,21 @@ namespace ZabbixDR.Commands.Setup;
 /// <para>The file contains no secret. Where one is needed, it names an environment variable, or a file in
 /// -SecretDirectory. Comments mark what could not be found out. An editor can check the file with the schema in the
 /// module's folder: zabbixdr.schema.json.</para>
+/// <para>If you built the deployment from templates with placeholders, give their values to -Placeholder. These are the
+/// names that it knows, and the keys that they set:</para>
+/// <list type="bullet">
+/// <item>BACKUP_TYPE: pgbackrest.repository.type, which is nfs or s3.</item>
+/// <item>BACKUP_NFS_SERVER, BACKUP_NFS_PATH, BACKUP_NFS_MOUNT: server, export and mount of that repository.</item>
+/// <item>BACKUP_S3_ENDPOINT, BACKUP_S3_BUCKET, BACKUP_S3_REGION, BACKUP_S3_KEY, BACKUP_S3_SECRET: its endpoint, bucket,
+/// region, key and keySecret.</item>
+/// <item>BACKUP_RETENTION_FULL, BACKUP_RETENTION_DIFF: full and diff of pgbackrest.retention.</item>
+/// <item>BACKUP_ENCRYPTION_KEY: pgbackrest.cipherPass.</item>
+/// <item>ETCD_1_IP, ETCD_2_IP, ETCD_3_IP: address of each etcd node.</item>
+/// <item>ETCD_CA_CERT_PATH, ETCD_ROOT_PASSWORD: etcd.caFile and etcd.password.</item>
+/// <item>VIP_FRONTEND_B: frontend of site B.</item>
+/// <item>DOMAIN, DNS_TTL: zabbix.domain and zabbix.dnsTtl.</item>
+/// <item>SSL_CERT_PATH, SSL_KEY_PATH, SSL_CA_PATH: certificate, key and ca of zabbix.tls.</item>
+/// </list>
 /// </remarks>
 /// <example>
 /// <code>New-DrTopology ./zabbixdr.yaml -FromNode 10.1.0.11 -User zabbixdr | Connect-DrDeployment</code>
