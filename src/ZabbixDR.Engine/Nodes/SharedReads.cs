@@ -21,6 +21,12 @@ internal sealed class SharedReads : IAsyncDisposable
         object key, Func<CancellationToken, Task<T>> read, CancellationToken cancellation)
         where T : notnull => Current?.OnceAsync(key, read, cancellation) ?? read(cancellation);
 
+    /// <summary>The same for what this machine works out without waiting.</summary>
+    public static T Read<T>(object key, Func<T> read)
+        where T : notnull => Current is { } look
+        ? look.OnceAsync(key, _ => Task.FromResult(read()), default).GetAwaiter().GetResult()
+        : read();
+
     /// <summary>Starts work outside of any look, for an answer that must be newer than what was just read.</summary>
     public static T Anew<T>(Func<T> start) => StartIn(null, start);
 

@@ -408,6 +408,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     {
         User = User,
         AcceptedExitCodes = [0, 1, 2],
+        IsSteady = true,
     };
 
     private ChangingCommand Change(TimeSpan timeLimit, string[] arguments) => new(Program, [.. Config, .. arguments])

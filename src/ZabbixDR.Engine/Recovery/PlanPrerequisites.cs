@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Prerequisites;
@@ -20,7 +21,7 @@ public static class PlanPrerequisites
         IProgress<OperationMessage>? messages,
         CancellationToken cancellation)
     {
-        var tried = await Task.WhenAll(Of(plan).Select(TryOneAsync)).ConfigureAwait(false);
+        var tried = await Task.WhenAll(Of(plan).Select(TryOnceAsync)).ConfigureAwait(false);
         var failures = tried.SelectMany(found => found).OrderBy(one => one.IsOptional)
             .DistinctBy(one => one.Failure.Message).ToList();
         var refusal = failures.Find(one => !one.IsOptional).Failure;
@@ -41,11 +42,15 @@ public static class PlanPrerequisites
             messages?.Report(new OperationMessage(IsWarning: true, text));
         }
 
-        async Task<(DrException Failure, bool IsOptional)[]> TryOneAsync(Prerequisite need)
+        // Readiness makes several plans, which need much the same.
+        Task<(DrException Failure, bool IsOptional)[]> TryOnceAsync(Prerequisite need) =>
+            SharedReads.ReadAsync(need, stop => TryOneAsync(need, stop), cancellation);
+
+        async Task<(DrException Failure, bool IsOptional)[]> TryOneAsync(Prerequisite need, CancellationToken stop)
         {
             try
             {
-                await need.TryAsync(deployment, cancellation).ConfigureAwait(false);
+                await need.TryAsync(deployment, stop).ConfigureAwait(false);
                 return [];
             }
             catch (DrException failure)

@@ -56,13 +56,44 @@ public sealed class SharedShellTests : IAsyncLifetime, IAsyncDisposable
     [Fact]
     public async Task Bytes_and_exit_codes_arrive_unchanged()
     {
-        var result = await RunAsync(Script(@"printf 'a\0\377\n\n'; printf '1 2' >&2; exit 3") with
+        var result = await RunAsync(Script(@"printf 'a\0\377\n\n'; echo '1 2' >&2; exit 3") with
         {
             AcceptedExitCodes = [3],
         });
 
         Assert.Equal([97, 0, 255, 10, 10], result.Bytes.ToArray());
-        Assert.Equal((3, "1 2"), (result.ExitCode, result.Error));
+        Assert.Equal((3, "1 2\n"), (result.ExitCode, result.Error));
+    }
+
+    [Fact]
+    public async Task Outputs_around_the_length_of_one_line_arrive_whole()
+    {
+        var lengths = Enumerable.Range(730, 25).ToList();
+
+        var results = await Task.WhenAll(lengths.Select(bytes => RunAsync(new("head", "-c", $"{bytes}", "/dev/zero"))));
+
+        Assert.Equal(lengths, results.Select(result => (int)result.Bytes.Length));
+        Assert.Equal(1, _transport.Started);
+    }
+
+    [Fact]
+    public async Task An_output_that_looks_like_the_end_of_an_answer_stays_output()
+    {
+        var result = await RunAsync(new("printf", @"\0no\0exit 1."));
+
+        Assert.Equal("\0no\0exit 1."u8.ToArray(), result.Bytes.ToArray());
+        Assert.Equal((0, ""), (result.ExitCode, result.Error));
+    }
+
+    [Fact]
+    public async Task A_command_runs_again_if_its_answer_is_cut_short()
+    {
+        var file = Path.Combine(_folder.FullName, "once");
+        var once = $"[ -e {file} ] || {{ : >{file}; kill -s KILL $PPID; exit; }}";
+
+        var result = await RunAsync(Script($"echo first; {once}; echo second"));
+
+        Assert.Equal(("first\nsecond\n", 2), (result.Output, _transport.Started));
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
@@ -53,12 +54,16 @@ internal sealed partial record ProgramReading(string Path, int ExitCode, string 
             User = account,
             Title = "a script that asks programs for their versions",
         };
-        var lines = (await node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines;
+        var printed = await node.RunAsync(command, cancellation).ConfigureAwait(false);
+        var answers = Encoding.UTF8.GetString(printed.Bytes).Split('\0');
         return [.. programs.Select((program, index) =>
         {
-            var parts = lines[index].Split(' ', 2);
-            var text = ShellLine().Replace(parts[^1], "").Trim();
-            return new ProgramReading(program, int.Parse(parts[0], CultureInfo.InvariantCulture), text);
+            var parts = answers[index].Split(' ', 2);
+            var (code, lines) = (int.Parse(parts[0], CultureInfo.InvariantCulture), parts[1].Split('\n'));
+
+            // After a failure, Python and the dynamic loader have the cause in the last line.
+            var line = code == 0 ? lines.FirstOrDefault(VersionLine().IsMatch, "") : lines[^1];
+            return new ProgramReading(program, code, SafeText.Of(ShellLine().Replace(line, "")).Trim());
         })];
     }
 
@@ -67,4 +72,7 @@ internal sealed partial record ProgramReading(string Path, int ExitCode, string 
 
     [GeneratedRegex(@"^zabbixdr: (line )?\d+: ")]
     private static partial Regex ShellLine();
+
+    [GeneratedRegex(@"^[a-z][^:]*(: )?[0-9]+(\.[0-9]|beta|rc|devel)", RegexOptions.IgnoreCase)]
+    private static partial Regex VersionLine();
 }

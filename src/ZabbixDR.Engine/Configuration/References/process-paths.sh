@@ -9,11 +9,15 @@ describe() {
     cat "/proc/$1/cmdline" "/proc/$1/environ" | tr '\n\0' ' \n' | sed -En 's,^([^=]*=)?/,setting &,p'
 }
 
-systemctl show --property=ControlGroup -- "$@" 2>/dev/null | sed -n 's/^ControlGroup=\(..*\)/\1/p' |
-    while read -r group; do
+systemctl show --property=ControlGroup,SupplementaryGroups -- "$@" 2>/dev/null |
+    awk -v RS= -F '\n' '{
+        for (i = 1; i <= NF; i++) { at = index($i, "="); value[substr($i, 1, at - 1)] = substr($i, at + 1) }
+        if (value["ControlGroup"] != "") print value["ControlGroup"], value["SupplementaryGroups"]
+        split("", value)
+    }' |
+    while read -r group others; do
         echo "unit ${group##*/}"
-        systemctl show --property=SupplementaryGroups --value -- "${group##*/}" | xargs -r getent group |
-            awk -F : '{ print "group", $3, $1 }'
+        [ -z "$others" ] || printf '%s\n' "$others" | xargs getent group | awk -F : '{ print "group", $3, $1 }'
         cat "/sys/fs/cgroup$group/cgroup.procs" "/sys/fs/cgroup/systemd$group/cgroup.procs" | while read -r pid; do
             read -r status <"/proc/$pid/stat" || continue
             read -r name <"/proc/$pid/comm" || continue

@@ -13,8 +13,9 @@ internal sealed class ShellJob : INodeProcess
 
     private readonly TaskCompletionSource _receipt = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<ProcessEnd> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly MemoryStream _output = new();
 
-    public Stream Output { get; } = new MemoryStream();
+    public Stream Output => _output;
 
     public Stream Error { get; } = new MemoryStream();
 
@@ -41,7 +42,7 @@ internal sealed class ShellJob : INodeProcess
             ["need", command.Program],
             [.. start, command.Program, .. command.Arguments],
         ];
-        return $"{{ job() {{ {string.Join("; ", lines.Select(ShellQuoting.Quote))}; }}; run {id} & }}\n";
+        return $"{{ job() {{ {string.Join("; ", lines.Select(ShellQuoting.Quote))}; }}; run {id}; }}\n";
     }
 
     /// <summary>Takes a line of shell-jobs.sh.</summary>
@@ -51,13 +52,12 @@ internal sealed class ShellJob : INodeProcess
         _receipt.TrySetResult();
         if (kind == "x")
         {
-            (Output.Position, Error.Position) = (0, 0);
-            _end.TrySetResult(new ProcessEnd(byte.Parse(text, CultureInfo.InvariantCulture), null));
+            _end.TrySetResult(new ProcessEnd(SplitAnswer(), null));
             return;
         }
 
-        (kind == "o" ? Output : Error).Write(Convert.FromBase64String(text));
-        if (Output.Length + Error.Length > Node.OutputLimit)
+        Output.Write(Convert.FromBase64String(text));
+        if (Output.Length > Node.OutputLimit)
         {
             throw new FormatException("The output is too large.");
         }
@@ -66,4 +66,24 @@ internal sealed class ShellJob : INodeProcess
     public void Abort() => _end.TrySetResult(new ProcessEnd(null, null));
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    // The pipeline may be killed. A part of an output must not pass for the whole, so the exit code comes last.
+    private int SplitAnswer()
+    {
+        var answer = _output.GetBuffer().AsSpan(0, (int)_output.Length);
+        var last = answer.LastIndexOf("\0exit "u8);
+        var first = last < 0 ? -1 : answer[..last].LastIndexOf((byte)0);
+        if (first < 0 || answer[^1] != '.'
+            || !byte.TryParse(answer[(last + "\0exit ".Length)..^1], CultureInfo.InvariantCulture, out var code))
+        {
+            throw new FormatException("The answer is incomplete.");
+        }
+
+        // The shell removes the end of the last line.
+        Error.Write(answer[(first + 1)..last]);
+        Error.Write(Error.Length > 0 ? "\n"u8 : []);
+        _output.SetLength(first);
+        (Output.Position, Error.Position) = (0, 0);
+        return code;
+    }
 }

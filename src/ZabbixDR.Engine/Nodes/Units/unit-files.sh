@@ -4,7 +4,10 @@
 set -eu
 own=/etc/systemd/system/$1
 loaded=$(systemctl show --value --property=FragmentPath,DropInPaths -- "$1")
-printf '%s\0' "$(uname -n) $(cat /etc/machine-id)"
+host='' machine=''
+read -r host </proc/sys/kernel/hostname || host=$(uname -n)
+read -r machine </etc/machine-id || true
+printf '%s\0' "$host $machine"
 for file in $loaded "$own" "$own.d"/*.conf; do
     [ -e "$file" ] || continue
     printf '%s\0' "$file"

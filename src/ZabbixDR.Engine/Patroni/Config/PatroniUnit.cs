@@ -20,8 +20,8 @@ public sealed record PatroniUnit(string User, string? ConfigFile)
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<PatroniUnit> ReadAsync(INode node, string unit, CancellationToken cancellation)
     {
-        var command = UnitProperties.Command([unit], "User,ExecStart,Environment,EnvironmentFiles");
-        return Parse((await node.RunAsync(command with { IsSteady = true }, cancellation).ConfigureAwait(false)).Lines);
+        const string Names = "User,ExecStart,Environment,EnvironmentFiles";
+        return Of(await UnitProperties.ReadAsync(node, unit, Names, cancellation).ConfigureAwait(false));
     }
 
     /// <summary>The configuration that a command names. The script may itself be an argument of Python.</summary>
@@ -33,9 +33,8 @@ public sealed record PatroniUnit(string User, string? ConfigFile)
     /// Parses systemctl's answer:
     /// <c>ExecStart={ path=… ; argv[]=/usr/bin/patroni /etc/patroni/config.yml ; … }</c>.
     /// </summary>
-    internal static PatroniUnit Parse(IEnumerable<string> lines)
+    internal static PatroniUnit Of(UnitProperties values)
     {
-        var values = new UnitProperties(lines);
         var command = values["ExecStart"].Split(" ; ")
             .FirstOrDefault(part => part.StartsWith("argv[]=", StringComparison.Ordinal));
         var file = ConfigFileIn(command?.Split(' ') ?? []);

@@ -10,7 +10,8 @@ internal static class PatroniWatchdog
     // It asks for all processes: a question with a process id would be another one each time, and a login user that may
     // only observe has a fixed list of them. A process that ends meanwhile makes find exit with 1.
     private static readonly ObservingCommand s_command =
-        new("find", "/proc", "-mindepth", "3", "-maxdepth", "3", "-lname", "/dev/watchdog*", "-printf", "%h %l\\n")
+        new("find", "/proc", "-maxdepth", "3", "-regextype", "posix-extended", "!", "-regex",
+            "/proc(/[0-9]+(/fd(/.*)?)?)?", "-prune", "-o", "-lname", "/dev/watchdog*", "-printf", "%h %l\\n")
         {
             User = "root",
             AcceptedExitCodes = [0, 1],

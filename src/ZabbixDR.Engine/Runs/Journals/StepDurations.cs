@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Runs.Journals;
@@ -9,7 +10,8 @@ namespace ZabbixDR.Engine.Runs.Journals;
 internal static class StepDurations
 {
     /// <summary>The plan with the expected duration of each step.</summary>
-    public static DrPlan Expect(DrPlan plan, ILineFiles journals) => Expect(plan, Known(journals));
+    public static DrPlan Expect(DrPlan plan, ILineFiles journals) =>
+        Expect(plan, SharedReads.Read(typeof(StepDurations), () => Known(journals).ToList()));
 
     /// <summary>The plan with the expected duration of each step, from known runs.</summary>
     public static DrPlan Expect(DrPlan plan, IEnumerable<RunHistory> known)

@@ -138,14 +138,14 @@ public sealed class PatroniFileTests
     [Fact]
     public void A_unit_may_name_a_folder_and_set_variables()
     {
-        var unit = PatroniUnit.Parse(
+        var unit = PatroniUnit.Of(new(
         [
             "ExecStart={ path=/usr/bin/patroni ; argv[]=/usr/bin/patroni /etc/patroni/conf.d ; ignore_errors=no ; "
                 + "start_time=[n/a] ; stop_time=[n/a] ; pid=0 ; code=(null) ; status=0/0 }",
             "Environment=MALLOC_ARENA_MAX=1 PG_MALLOC_ARENA_MAX= \"PATRONI_NAME=pg one\"",
             "EnvironmentFiles=/etc/patroni_env.conf (ignore_errors=yes)",
             "User=postgres",
-        ]);
+        ]));
 
         Assert.Equal("/etc/patroni/conf.d", unit.ConfigFile);
         Assert.Equal("pg one", unit.Variables["PATRONI_NAME"]);
@@ -166,5 +166,5 @@ public sealed class PatroniFileTests
     public void An_unknown_unit_tells_no_file() => Assert.Equal(("postgres", null), Parse("User="));
 
     private static (string User, string? ConfigFile) Parse(string text) =>
-        PatroniUnit.Parse(text.Split('\n')) is var unit ? (unit.User, unit.ConfigFile) : default;
+        PatroniUnit.Of(new(text.Split('\n'))) is var unit ? (unit.User, unit.ConfigFile) : default;
 }

@@ -41,7 +41,7 @@ internal sealed record FencedMember(string Name, IReadOnlyList<string> Doors)
         DeploymentSession deployment, IReadOnlyCollection<FencedMember> members, CancellationToken cancellation)
     {
         var doors = members.SelectMany(member => member.Doors).Distinct(StringComparer.Ordinal).ToList();
-        var probe = PortProbe.Command(doors, deployment.Limits());
+        var probe = PortProbe.Command(doors, deployment.Limits()) with { IsSteady = true };
         (string, string)? answer = null;
         var others = deployment.Nodes.All.Where(node => members.All(member => member.Name != node.Name)).ToList();
         var probes = others.ForEachAsync(

@@ -14,11 +14,11 @@ namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 internal sealed class RestoredFiles(ConfigurationArchives archives, ArchivedNode? archived, INode node) : IArchivedFiles
 {
     private const int SmallSize = 64 * 1024;
-    private const int MostFiles = 512;
+    private const long MostBytes = 32 * 1024 * 1024;
 
     private readonly Dictionary<string, ManifestEntry> _entries = EntryDifference.ByPath(archived?.Files.Entries ?? []);
     private readonly PathTree _tree = new(archived?.Files.Entries ?? []);
-    private IReadOnlyDictionary<string, byte[]> _contents = new Dictionary<string, byte[]>();
+    private Dictionary<string, byte[]>? _small;
 
     /// <summary>The paths of the archive's files and links.</summary>
     public IEnumerable<string> Paths =>
@@ -35,16 +35,17 @@ internal sealed class RestoredFiles(ConfigurationArchives archives, ArchivedNode
             return own is null ? null : Edited(path, Encoding.UTF8.GetBytes(own));
         }
 
-        // Each reading unpacks the archive from its start, so one reading takes the small files along.
-        var contents = _contents;
-        if (!contents.ContainsKey(path))
+        var archive = archived!.Archive.Path;
+        _small ??= await SharedReads.ReadAsync(
+            (typeof(RestoredFiles), archived.Archive), stop => ReadSmallAsync(archive, stop), cancellation)
+            .ConfigureAwait(false);
+        if (_small.TryGetValue(_entries[path].Sha256 ?? "", out var content))
         {
-            var small = _entries.Values.Where(entry => entry is { Type: ManifestEntryType.File, Size: <= SmallSize });
-            HashSet<string> paths = [path, .. small.Select(entry => entry.Path).Take(MostFiles)];
-            var source = new ArchivedSource(archives, archived!.Archive.Path, archived.Files);
-            _contents = contents = await source.ReadAsync(paths, cancellation).ConfigureAwait(false);
+            return Edited(path, content);
         }
 
+        var source = new ArchivedSource(archives, archive, archived.Files);
+        var contents = await source.ReadAsync(new HashSet<string> { path }, cancellation).ConfigureAwait(false);
         return Edited(path, contents[path]);
     }
 
@@ -65,6 +66,25 @@ internal sealed class RestoredFiles(ConfigurationArchives archives, ArchivedNode
         archived?.Kept.Concat(archived.Move.InPlace).Any(kept => kept == path || Resolve(kept) == path) is true;
 
     public string Resolve(string path) => _tree.Resolve(path);
+
+    // Each reading unpacks the archive from its start, so one reading takes the small files of all nodes, by SHA-256.
+    private async Task<Dictionary<string, byte[]>> ReadSmallAsync(string archive, CancellationToken cancellation)
+    {
+        var (contents, room) = (new Dictionary<string, byte[]>(StringComparer.Ordinal), MostBytes);
+        var reader = await ArchiveReader.OpenAsync(archives, archive, cancellation).ConfigureAwait(false);
+        await using var closing = reader.ConfigureAwait(false);
+        await foreach (var (_, entry, member) in reader.ReadEntriesAsync(cancellation).ConfigureAwait(false))
+        {
+            if (entry is { Type: ManifestEntryType.File, Size: <= SmallSize, Sha256: { } hash }
+                && entry.Size <= room && !contents.ContainsKey(hash))
+            {
+                contents[hash] = await member.Content.ReadWholeAsync(cancellation).ConfigureAwait(false);
+                room -= entry.Size;
+            }
+        }
+
+        return contents;
+    }
 
     private string Edited(string path, byte[] content) => Encoding.UTF8.GetString(
         archived?.Move.Edits.Any(edit => edit.Path == path) is true
