@@ -9,6 +9,9 @@ internal sealed partial record MountPoint(string Path, string Type)
     /// <summary>Whether it depends on a server or a daemon, so that any access to it may hang.</summary>
     public bool IsRemote => Remote().IsMatch(Type);
 
+    /// <summary>Whether its files outlive the host.</summary>
+    public bool IsShare => Share().IsMatch(Type);
+
     /// <summary>Reads the kernel's list, which touches none of them.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<IReadOnlyList<MountPoint>> ReadAsync(INode node, CancellationToken cancellation)
@@ -25,4 +28,7 @@ internal sealed partial record MountPoint(string Path, string Type)
 
     [GeneratedRegex("^(nfs|cifs|smb|fuse|autofs|ceph|gluster|lustre|9p|virtiofs)")]
     private static partial Regex Remote();
+
+    [GeneratedRegex("^(nfs|cifs|smb|ceph|fuse[.]|autofs)")]
+    private static partial Regex Share();
 }

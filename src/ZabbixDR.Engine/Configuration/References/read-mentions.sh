@@ -8,7 +8,7 @@ IFS=
 # slash counts only where PathMention lets a path begin, and not in the end tag of XML.
 path="([^#]*[[:space:]=:,;'\"([>|&\`])?[-+!@]{0,2}/[^/>]|[^#]*</[[:alnum:]_.-]*([^[:alnum:]_.>-]|\$)"
 # shellcheck disable=SC2068 # Wildcards are meant, and without IFS nothing is divided.
-find $@ -regextype posix-extended \( -name "$name" -o -regex "$excluded" \) -prune -o \
+exec find $@ -regextype posix-extended \( -name "$name" -o -regex "$excluded" \) -prune -o \
     -type l -printf '%p\0\n' -o \
     -type f -size "-${largest}c" ! -regex '.*(\.(crt|key|pem|psk|bak|old|orig|in|rpm[a-z]+|dpkg-[a-z]+)|~)' \
     -exec grep --binary-files=without-match --with-filename --null --ignore-case --extended-regexp \

@@ -107,6 +107,14 @@ public static class NodeFiles
     {
         const int Limit = 1024 * 1024;
         RequirePath(node, path);
+        var inventory = user is null
+            ? await NodeInventory.ForAsync(node, path, cancellation).ConfigureAwait(false)
+            : null;
+        if (inventory is not null && inventory.TryGetText(path, out var known))
+        {
+            return known;
+        }
+
         var result = await node.RunAsync(Head(user, path, Limit), cancellation).ConfigureAwait(false);
         if (IsMissing(result))
         {

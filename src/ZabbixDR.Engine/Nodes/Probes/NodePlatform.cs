@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Nodes.Probes;
@@ -12,8 +13,10 @@ public static class NodePlatform
     public static async Task<PlatformLayout> ReadAsync(INode node, CancellationToken cancellation)
     {
         var command = new ObservingCommand("cat", File) { IsSteady = true };
-        var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);
-        var system = OsRelease.Parse(result.Lines);
+        var inventory = await NodeInventory.ForAsync(node, File, cancellation).ConfigureAwait(false);
+        var system = OsRelease.Parse(inventory.TryGetText(File, out var text) && text is not null
+            ? SafeText.Of(text).Split('\n')
+            : (await node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines);
         return PlatformLayout.Of(system) ?? throw PlatformUnknown(node, system);
     }
 

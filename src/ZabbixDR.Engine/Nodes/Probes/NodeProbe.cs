@@ -9,7 +9,8 @@ public static class NodeProbe
     // One command, so that a slow network is crossed only once. In a container, /proc/uptime is that of the host. The
     // age of process 1 is the node's own uptime.
     private const string Script =
-        "uname -n; cut -d' ' -f1 /proc/uptime; sed 's/.*) //' /proc/1/stat; cat /etc/os-release";
+        "uname -n; read -r up _ </proc/uptime; read -r first </proc/1/stat; "
+        + "echo \"$up\"; echo \"${first##*) }\"; exec cat /etc/os-release";
 
     // proc_pid_stat(5): starttime is field 22, in clock ticks (100 a second for programs). The script removes the first
     // two fields.

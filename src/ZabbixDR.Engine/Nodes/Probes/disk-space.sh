@@ -4,7 +4,7 @@
 measure() {
     seconds=$1
     shift
-    shown=$(timeout -s KILL "$seconds" df -B1 --output=size,avail,itotal,iavail,target -- "$@" 2>/dev/null) || return
+    shown=$(exec timeout -s KILL "$seconds" df -B1 --output=size,avail,itotal,iavail,target -- "$@" 2>/dev/null) || return
     printf '%s\n' "${shown#*
 }"
 }

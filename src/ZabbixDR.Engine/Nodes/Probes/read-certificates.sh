@@ -12,12 +12,14 @@ fault() {
     [ -n "$2" ] || return
     unreadable "$2" && return
     grep -q 'PRIVATE KEY' -- "$2" || { echo "$2 holds no private key"; return; }
-    ours=$(openssl pkey -pubout -passin pass: -in "$2" 2>/dev/null) || return
-    theirs=$(openssl x509 -pubkey -noout -in "$1" 2>/dev/null) || return
+    ours=$(exec openssl pkey -pubout -passin pass: -in "$2" 2>/dev/null) || return
+    theirs=$(exec openssl x509 -pubkey -noout -in "$1" 2>/dev/null) || return
     [ "$ours" = "$theirs" ] || echo "the key $2 belongs to another certificate"
 }
 while [ $# -gt 1 ]; do
-    printf '#%s\n' "$(fault "$1" "$2")"
+    printf '#'
+    fault "$1" "$2"
+    echo
     sed -n '/^-----BEGIN CERTIFICATE-----/,/^-----END CERTIFICATE-----/{/^#/d;p}' -- "$1" 2>/dev/null
     echo
     shift 2

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
+using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
@@ -18,8 +19,6 @@ public sealed class HostCron
 
     private const int LargestFile = 1024 * 1024;
     private static readonly string s_script = NodeScript.Read("read-cron.sh");
-    private static readonly ObservingCommand s_shares =
-        new("awk", "$3 ~ /^(nfs|cifs|smb|ceph|fuse[.]|autofs)/ { print $2 }", "/proc/mounts");
 
     private readonly DeploymentSession _deployment;
     private readonly IReadOnlyList<CronFile> _files;
@@ -56,7 +55,8 @@ public sealed class HostCron
         try
         {
             var files = await ReadFilesAsync(node, asRoot ? RunAs.Root : null, [], cancellation).ConfigureAwait(false);
-            var shares = (await node.RunAsync(s_shares, cancellation).ConfigureAwait(false)).Lines;
+            var mounts = await MountPoint.ReadAsync(node, cancellation).ConfigureAwait(false);
+            var shares = mounts.Where(mount => mount.IsShare).Select(mount => mount.Path).ToList();
 
             // Each round reads the scripts that the last one came upon, all at once.
             do
