@@ -8,6 +8,8 @@
     Test:    all tests but the extended suite, on three fresh labs. Needs root.
     Demo:    the lab, and a first backup on it.
     Clean:   everything that a build made.
+.PARAMETER Quick
+    With Test: only the fast unit tests of the engine.
 .PARAMETER Unit
     With Test: only the tests that need no lab and no root.
 .PARAMETER All
@@ -19,6 +21,8 @@ param(
     [ValidateSet('Build', 'Package', 'Test', 'Demo', 'Clean')]
     [string] $Task = 'Build',
 
+    [switch] $Quick,
+
     [switch] $Unit,
 
     [switch] $All
@@ -26,7 +30,7 @@ param(
 
 $ErrorActionPreference = 'Stop'
 $PSNativeCommandUseErrorActionPreference = $true
-if (($Unit -or $All) -and $Task -ne 'Test') { throw '-Unit and -All belong to the task Test.' }
+if (($Quick -or $Unit -or $All) -and $Task -ne 'Test') { throw '-Quick, -Unit and -All belong to the task Test.' }
 Push-Location $PSScriptRoot
 try {
     switch ($Task) {
@@ -36,7 +40,7 @@ try {
         }
         Package { dotnet build src/ZabbixDR -t:Package }
         Test {
-            $options = @(if ($Unit) { '--unit' }; if ($All) { '--all' })
+            $options = @(if ($Quick) { '--quick' }; if ($Unit) { '--unit' }; if ($All) { '--all' })
             dotnet run --project tests/ZabbixDR.Lab -- test @options
         }
         Demo { dotnet run --project tests/ZabbixDR.Lab -- demo }

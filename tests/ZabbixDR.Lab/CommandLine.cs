@@ -77,7 +77,9 @@ internal static class CommandLine
     {
         var command = parsed.CommandResult.Command;
         if (command.Hidden || parsed.Action != command.Action) return;
-        if (parsed.GetValue(TestCommand.UnitOnly)) MachineCheck.Here.RequireLinux();
+
+        // test finds out later whether it needs a lab.
+        if (command.Name == "test") MachineCheck.Here.RequireLinux();
         else MachineCheck.Here.RequireLabSupport();
         var path = Environment.GetEnvironmentVariable("PATH");
         Environment.SetEnvironmentVariable("PATH", Prerequisites.WithSystemFolders(path));

@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Configuration.Tar;
+using ZabbixDR.Engine.Evidence.Runbook;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Tests.Nodes;
@@ -197,7 +198,7 @@ public sealed partial class ConfigurationArchivesTests
 
     private static string DocumentedCommands()
     {
-        var text = EmbeddedText.Read("shared-steps.md");
+        var text = EmbeddedText.Read("shared-steps.md", typeof(Procedure));
         return ShellBlock().Match(text, text.IndexOf("# Decrypt the", StringComparison.Ordinal)).Groups[1].Value;
     }
 

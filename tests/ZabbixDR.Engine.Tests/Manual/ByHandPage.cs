@@ -16,7 +16,8 @@ internal static partial class ByHandPage
         + "it checks more before it stops anything, and it can resume and roll back.";
 
     private const string Hosts =
-        "They have the hosts of the [example deployment](../../reference/topology.md#a-complete-file), with the paths of RHEL 9. "
+        "They have the hosts of the [example deployment](../../reference/topology.md#a-complete-file), "
+            + "with the paths of RHEL 9. "
         + "`Export-DrRunbook ./runbook` prints them for your deployment, and for each site. "
         + "Keep that copy outside both sites.";
 

@@ -6,7 +6,7 @@ using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Tests.Manual;
 
-/// <summary>The deployment of the complete file in docs/reference/topology.md, on hosts with the layout of RHEL 9.</summary>
+/// <summary>The complete file in docs/reference/topology.md, on hosts with the layout of RHEL 9.</summary>
 internal static class ExampleDeployment
 {
     public static string Text { get; } =

@@ -101,7 +101,7 @@ public sealed class MetricReportTests
     [Fact]
     public void The_template_has_an_item_for_each_value()
     {
-        var (template, report) = (EmbeddedText.Read("zabbixdr-template.yaml"), Whole());
+        var (template, report) = (EmbeddedText.Read("zabbixdr-template.yaml", typeof(MetricReport)), Whole());
 
         Assert.All(
             ZabbixValues.Discovery(report).Concat(ZabbixValues.Items(report)).Append(ZabbixValues.Receivers([])),

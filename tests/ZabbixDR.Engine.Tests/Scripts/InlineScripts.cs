@@ -30,10 +30,11 @@ internal sealed partial class InlineScripts
 
     public static IReadOnlyList<InlineScript> InEngine([CallerFilePath] string here = "") => In(
         from file in Directory.GetFiles(
-            Path.Combine(Path.GetDirectoryName(here)!, "../../../src/ZabbixDR.Engine"),
+            Path.Combine(Path.GetDirectoryName(here)!, "../../../src"),
             "*.cs",
             SearchOption.AllDirectories)
         where !file.Contains("/obj/", StringComparison.Ordinal)
+        where file.Split('/').Any(folder => folder is "ZabbixDR.Engine" or "ZabbixDR.Checks")
         select (Path.GetFileName(file), File.ReadAllText(file)));
 
     /// <summary>The scripts. A fragment is left out if another script has it filled in.</summary>

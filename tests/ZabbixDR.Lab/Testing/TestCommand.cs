@@ -6,7 +6,12 @@ namespace ZabbixDR.Lab;
 /// <summary>The options of the command test, and which of them go together.</summary>
 internal static class TestCommand
 {
-    public static readonly Option<bool> UnitOnly = new("--unit")
+    private static readonly Option<bool> Quick = new("--quick")
+    {
+        Description = "Only the engine's unit tests, without the simulations and other slow classes. Needs no root.",
+    };
+
+    private static readonly Option<bool> UnitOnly = new("--unit")
     {
         Description = "Only the tests that need no lab and no root.",
     };
@@ -34,7 +39,7 @@ internal static class TestCommand
 
     private static readonly Option<string?> Filter = new("--filter")
     {
-        Description = "Only these xunit tests, as dotnet test takes it.",
+        Description = "Only these xunit tests, as dotnet test takes it. Builds only the suites that have them.",
     };
 
     private static readonly Option<bool> Resume = new("--resume")
@@ -59,7 +64,7 @@ internal static class TestCommand
                 + "deployment. With --all, test3 begins as a colocated lab. "
                 + "With --generation colocated, only the tests of that generation run.")
         {
-            UnitOnly, All, Exhaustive, Part, Coverage, Resume, Filter, generationName, ByCertificate,
+            Quick, UnitOnly, All, Exhaustive, Part, Coverage, Resume, Filter, generationName, ByCertificate,
         };
         command.Validators.Add(RefuseResumeWithFilter);
         command.SetAction((parsed, cancellation) =>
@@ -69,15 +74,17 @@ internal static class TestCommand
                 labName(parsed),
                 generation(parsed),
                 parsed.GetValue(ByCertificate),
-                parsed.GetValue(UnitOnly),
+                parsed.GetValue(UnitOnly) || parsed.GetValue(Quick),
                 parsed.GetValue(Exhaustive) ? TestSize.Exhaustive : size,
                 parsed.GetValue(Filter))
             {
                 Resume = parsed.GetValue(Resume),
                 Part = parsed.GetValue(Part) is { } part ? TestPart.Parse(part) : null,
                 Coverage = parsed.GetValue(Coverage),
-            }.ForItsGeneration();
+                IsQuick = parsed.GetValue(Quick),
+            }.ForItsGeneration().ForItsTests();
             if (options.Conflict is { } conflict) throw new LabException(conflict);
+            if (!options.UnitOnly) MachineCheck.Here.RequireLabSupport();
             return TestRun.RunAsync(options, cancellation);
         });
         return command;

@@ -31,9 +31,19 @@ internal sealed record TestOptions(
 
     public bool Coverage { get; init; }
 
+    /// <summary>Whether only the engine's tests run, without the slow ones.</summary>
+    public bool IsQuick { get; init; }
+
+    /// <summary>The xunit suites that are built and run.</summary>
+    public IReadOnlyList<string> Suites { get; private init; } =
+        UnitOnly ? XunitSuite.WithoutLab : [.. XunitSuite.WithoutLab, .. XunitSuite.OnLab];
+
     /// <summary>Why these options do not go together; null if they do.</summary>
     public string? Conflict => this switch
     {
+        { IsQuick: true } and not { Size: TestSize.Regular, Generation: null, Resume: false, Coverage: false } =>
+            "--quick goes only with --filter",
+        { Suites: [] } => $"no test of this run has a name that fits the filter {Filter}",
         { Part: not null, Size: TestSize.Regular } => "--part divides the extended suite: add --all",
         { Part: not null, Filter: not null } =>
             "--part chooses the tests itself: leave out --filter and --generation colocated",
@@ -65,8 +75,16 @@ internal sealed record TestOptions(
         Filter = Filter ?? $"{TestMethod.GenerationTrait}={Generation.Name}",
     };
 
+    /// <summary>Leaves out the suites in which no test is selected, and the lab if no suite needs it.</summary>
+    public TestOptions ForItsTests()
+    {
+        var suites = Suites.Take(IsQuick ? 1 : Suites.Count).Where(name => Filter is null
+            || TestFilter.MaySelect(Filter, TestFilter.SourcesOf(Repository.In($"tests/{name}")))).ToList();
+        return this with { Suites = suites, UnitOnly = !suites.Intersect(XunitSuite.OnLab).Any() };
+    }
+
     /// <summary>Names the options that decide what a result shows. A run resumes only its own kind.</summary>
-    public string Kind => Filter is not null
+    public string Kind => Filter is not null || IsQuick
         ? "filtered"
         : $"{Size}{(UnitOnly ? "-unit" : "")}{(ByCertificate ? "-certificate" : "")}-{Generation?.Name ?? "default"}"
             + PartSuffix;

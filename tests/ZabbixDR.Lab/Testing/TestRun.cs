@@ -29,12 +29,20 @@ internal sealed class TestRun
     private TestRun(TestOptions options, SuiteProcess process, KeptResults kept, CancellationToken cancellation)
     {
         (_options, _kept, _cancellation) = (options, kept, cancellation);
-        _unitSuites = [new("ZabbixDR.Engine.Tests", process, options.Coverage), new("ZabbixDR.Tests", process)];
-        _labSuites = [new("ZabbixDR.Lab.Tests", process), new("ZabbixDR.Engine.Lab.Tests", process)];
+        (_unitSuites, _labSuites) = (Chosen(XunitSuite.WithoutLab), Chosen(XunitSuite.OnLab));
         _pester = new PesterSuite(process);
-        XunitSuite[] built = options.UnitOnly ? _unitSuites : [.. _unitSuites, .. _labSuites];
-        _share = new(() => options.Part?.ShareOf(built.SelectMany(suite => suite.Methods)));
+        _share = new(() => options.Part?.ShareOf(Suites.SelectMany(suite => suite.Methods)));
+
+        XunitSuite[] Chosen(IEnumerable<string> names) =>
+        [
+            .. names.Intersect(options.Suites)
+                .Select(name => new XunitSuite(name, process, options.Coverage && name == XunitSuite.WithoutLab[0])),
+        ];
     }
+
+    private XunitSuite[] Suites => [.. _unitSuites, .. _labSuites];
+
+    private bool HasPester => _options is { Filter: null, Part: null, IsQuick: false };
 
     private (string Name, Generation Generation)[] Labs => _options.Labs;
 
@@ -65,7 +73,7 @@ internal sealed class TestRun
         await (_options.UnitOnly ? RunWithoutLabAsync() : RunWithLabsAsync());
 
         var summary = new TestSummary(
-            [.. _unitSuites.Select(Account), .. _labSuites.Select(Account), AccountForPester()]);
+            [.. XunitSuite.WithoutLab.Concat(XunitSuite.OnLab).Select(Account), AccountForPester()]);
         var up = AllLabs.Select(lab => lab.Name).Where(name => LabFolder.Read(name) is not null).ToList();
         if (summary.IsGood && up.Count > 0)
             await _phases.RunAsync(
@@ -78,21 +86,31 @@ internal sealed class TestRun
 
     private async Task RunWithoutLabAsync()
     {
-        var (engine, cmdlets) = (_unitSuites[0], _unitSuites[1]);
-        await BuildAsync(engine);
-        await Task.WhenAll(RunUnitAsync(engine), TestModuleAsync());
-        await RunExtendedUnitsAsync();
-        if (_options.Coverage) ReportCoverage(engine);
-
-        // Its build stages the module.
-        async Task TestModuleAsync()
+        // One suite runs while the next is built. The last build stages the module.
+        List<Task> running = [];
+        try
         {
-            await BuildAsync(cmdlets);
-            await Task.WhenAll(RunUnitAsync(cmdlets), RunPesterAsync(lab: null));
+            foreach (var suite in _unitSuites)
+            {
+                await BuildAsync([suite], _cancellation);
+                running.Add(RunUnitAsync(suite));
+            }
+
+            running.Add(RunPesterAsync(lab: null));
+        }
+        finally
+        {
+            await Task.WhenAll(running);
         }
 
-        Task BuildAsync(XunitSuite suite) => _phases.RunAsync(
-            $"{suite.Name} built", () => Repository.BuildProjectAsync(suite.Project, _cancellation));
+        await RunExtendedUnitsAsync();
+        if (_options.Coverage) ReportCoverage(_unitSuites[0]);
+    }
+
+    private async Task BuildAsync(XunitSuite[] suites, CancellationToken stop)
+    {
+        foreach (var suite in suites)
+            await _phases.RunAsync($"{suite.Name} built", () => Repository.BuildProjectAsync(suite.Project, stop));
     }
 
     private void ReportCoverage(XunitSuite suite)
@@ -105,7 +123,9 @@ internal sealed class TestRun
     {
         // A new machine fetches packages for minutes, so that goes on during the build, which also stages the module.
         using var failed = CancellationTokenSource.CreateLinkedTokenSource(_cancellation);
-        var built = _phases.RunAsync("solution built", () => Repository.BuildSolutionAsync(failed.Token));
+        var built = _options.Filter is null
+            ? _phases.RunAsync("solution built", () => Repository.BuildSolutionAsync(failed.Token))
+            : BuildAsync(Suites, failed.Token);
         var unsaved = Labs.Where(lab => !Directory.Exists(LabHome.Saved(PlanOf(lab))))
             .DistinctBy(lab => lab.Generation.Name).ToList();
         List<Task<TwoSiteLab?>> coming = [];
@@ -125,7 +145,7 @@ internal sealed class TestRun
         // The build and the unit tests use all processors, and even an idle lab takes a share of them. So a lab
         // that only has to boot waits for the end of the first suite.
         var units = _unitSuites.Select(RunUnitAsync).ToList();
-        await Task.WhenAny(units);
+        await Task.WhenAny(units.DefaultIfEmpty(Task.CompletedTask));
         coming.AddRange(Labs.Except(unsaved).Select(lab => FreshLabAsync(lab.Name, lab.Generation, _cancellation)));
         await Task.WhenAll(units);
 
@@ -199,7 +219,7 @@ internal sealed class TestRun
 
     private async Task RunPesterAsync(TwoSiteLab? lab)
     {
-        if (_options.Filter is not null || !HasRegular || TryKeep(_kept.Find(PesterSuite.Name))) return;
+        if (!HasPester || TryKeep(_kept.Find(PesterSuite.Name))) return;
         Add(await _phases.RunAsync(Title(PesterSuite.Name, lab), () => _pester.RunAsync(lab)));
     }
 
@@ -210,6 +230,7 @@ internal sealed class TestRun
     {
         List<string> conditions = [.. OfLab(lab)];
         if (_options.Filter is { } filter) conditions.Add(filter);
+        if (_options.IsQuick) conditions.Add($"Category!={TestMethod.SlowCategory}");
         if (!HasExtended || IsExtendedByClass) conditions.Add($"Category!={TestMethod.ExtendedCategory}");
         var title = Title(suite.Name, lab);
         var result = await _phases.RunAsync(title, () => suite.RunAsync(title, lab, conditions, lab is not null));
@@ -253,7 +274,7 @@ internal sealed class TestRun
         while (pile.Take(lab?.Plan.Generation) is [var first, ..] batch)
         {
             if (lab is { Paths.WasJustReset: false } && !await TryResetAsync(lab)) return;
-            var suite = _unitSuites.Concat(_labSuites).Single(one => one.Name == first.Suite);
+            var suite = Suites.Single(one => one.Name == first.Suite);
             var methods = batch.SelectMany(one => one.Methods).Select(method => $"FullyQualifiedName={method.Name}");
             var title = Title($"extended {string.Join(" + ", batch.Select(one => one.Title))}", lab);
             var result = await _phases.RunAsync(title, () => suite.RunAsync(title, lab, [string.Join('|', methods)]));
@@ -295,19 +316,24 @@ internal sealed class TestRun
         }
     }
 
-    private SuiteResult Account(XunitSuite suite) => _options.UnitOnly && _labSuites.Contains(suite)
-        ? SuiteResult.LeftOutWhole(suite.Name, "needs a lab, and so test without --unit")
-        : Joined(suite.Name).Against(suite.Methods, WhyLeftOut);
+    private SuiteResult Account(string name) => Array.Find(Suites, suite => suite.Name == name) switch
+    {
+        { } suite => Joined(name).Against(suite.Methods, WhyLeftOut),
+        _ when _options.IsQuick => SuiteResult.LeftOutWhole(name, "not part of --quick"),
+        _ when _options.Filter is not null => SuiteResult.LeftOutWhole(name, "not selected, and not built"),
+        _ => SuiteResult.LeftOutWhole(name, "needs a lab, and so test without --unit"),
+    };
 
-    private SuiteResult AccountForPester() => _options.Filter is null && HasRegular
+    private SuiteResult AccountForPester() => HasPester
         ? Joined(PesterSuite.Name)
-        : SuiteResult.LeftOutWhole(PesterSuite.Name, "a filter or a part selects xunit tests only");
+        : SuiteResult.LeftOutWhole(PesterSuite.Name, "--quick, --filter and --part select xunit tests only");
 
     private SuiteResult Joined(string suite) => SuiteResult.Of(suite, [.. _parts.Where(part => part.Name == suite)]);
 
     private string? WhyLeftOut(TestMethod method)
     {
         if (!IsInPart(method)) return LeftOutTest.OtherPart;
+        if (_options.IsQuick && (method.IsSlow || method.IsExtended)) return LeftOutTest.Slow;
         if (method.IsExtended && !HasExtended) return LeftOutTest.Extended;
         if (method.Generation is { } only && AllLabs.All(lab => ExtendedPile.TraitOf(lab.Generation) != only))
             return LeftOutTest.OtherGeneration;

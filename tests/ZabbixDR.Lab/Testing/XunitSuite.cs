@@ -9,6 +9,10 @@ internal sealed class XunitSuite(string name, SuiteProcess process, bool withCov
 {
     private IReadOnlyList<TestMethod>? _methods;
 
+    public static IReadOnlyList<string> WithoutLab { get; } = ["ZabbixDR.Engine.Tests", "ZabbixDR.Tests"];
+
+    public static IReadOnlyList<string> OnLab { get; } = ["ZabbixDR.Lab.Tests", "ZabbixDR.Engine.Lab.Tests"];
+
     public string Name => name;
 
     public string Project => Repository.In("tests/" + name);

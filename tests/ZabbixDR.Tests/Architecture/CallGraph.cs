@@ -5,7 +5,8 @@ namespace ZabbixDR.Tests.Architecture;
 /// <summary>What a method calls, directly or through others of its assembly, lambdas and state machines.</summary>
 internal sealed class CallGraph(IEnumerable<TypeDefinition> types)
 {
-    private readonly Dictionary<string, TypeDefinition> _types = types.ToDictionary(type => type.FullName);
+    private readonly Dictionary<string, TypeDefinition> _types =
+        types.DistinctBy(type => type.FullName).ToDictionary(type => type.FullName);
 
     /// <summary>The calls, each with its caller.</summary>
     /// <param name="start">The first method.</param>

@@ -23,7 +23,7 @@ public sealed class CheckTests
         "EtcdCluster.ViewAsync", "EtcdCluster.ListMembersAsync",
     ];
 
-    private static List<TypeDefinition> Types => [.. Staged.Engine.PublicTypes.First().Module.GetTypes()];
+    private static List<TypeDefinition> Types => [.. Staged.Engine.Types];
 
     [Fact]
     public void Each_readiness_check_has_a_separate_Evaluate()
@@ -87,7 +87,8 @@ public sealed class CheckTests
                 .SelectMany(one => ((TypeReference)one.ConstructorArguments[0].Value).Resolve().Methods);
 
             // ByHand names the folder of a job's log, which depends on the user. It decides no status.
-            var own = called.Where(one => one.DeclaringType.Scope == start.Module)
+            var own = called.Where(one => one.DeclaringType.Scope == open[at].Module
+                    || one.DeclaringType.Scope.Name == "ZabbixDR.Engine")
                 .Where(one => (one.DeclaringType.Name, one.Name) != ("ScheduledHost", "ByHand"))
                 .Select(one => one.Resolve());
             calls.AddRange(called);

@@ -3,43 +3,44 @@ using Mono.Cecil.Cil;
 
 namespace ZabbixDR.Tests.Architecture;
 
-/// <summary>A compiled assembly, read and not loaded.</summary>
+/// <summary>Compiled assemblies, read and not loaded.</summary>
 internal sealed class CompiledCode
 {
-    private readonly ModuleDefinition _module;
+    private readonly ModuleDefinition[] _modules;
 
-    private CompiledCode(ModuleDefinition module)
+    private CompiledCode(ModuleDefinition[] modules)
     {
-        _module = module;
-        References = [.. module.GetTypes().SelectMany(Of)];
+        _modules = modules;
+        References = [.. Types.SelectMany(Of)];
     }
 
     /// <summary>Every mention of a type or member in it, bodies of methods included.</summary>
     public IReadOnlyList<CodeReference> References { get; }
 
     /// <summary>The names of the assemblies that it needs.</summary>
-    public IEnumerable<string> Assemblies => _module.AssemblyReferences.Select(reference => reference.Name);
+    public IEnumerable<string> Assemblies =>
+        _modules.SelectMany(module => module.AssemblyReferences).Select(reference => reference.Name);
 
-    public IEnumerable<TypeDefinition> Types => _module.GetTypes();
+    public IEnumerable<TypeDefinition> Types => _modules.SelectMany(module => module.GetTypes());
 
     /// <summary>Its types that others can use.</summary>
     public IEnumerable<TypeDefinition> PublicTypes =>
-        _module.GetTypes().Where(type => type.IsPublic || type.IsNestedPublic);
+        Types.Where(type => type.IsPublic || type.IsNestedPublic);
 
     /// <summary>Its types that declare an accessor to a private member of another type.</summary>
-    public IEnumerable<TypeDefinition> Accessors => _module.GetTypes().Where(type => type.Methods
+    public IEnumerable<TypeDefinition> Accessors => Types.Where(type => type.Methods
         .SelectMany(method => method.CustomAttributes).Any(one => one.AttributeType.Name == "UnsafeAccessorAttribute"));
 
     /// <summary>The methods that it calls, each with the name of the outermost type that calls it.</summary>
     public IEnumerable<(string Caller, MethodReference Method)> Calls =>
-        from type in _module.GetTypes()
+        from type in Types
         from method in type.Methods.Where(method => method.HasBody)
         from called in method.Body.Instructions.Select(instruction => instruction.Operand).OfType<MethodReference>()
         select (type.FullName.Split('/')[0].Split('.')[^1], called);
 
     /// <summary>Its string literals, each with its namespace and the method that takes it as last argument.</summary>
     public IEnumerable<(string Text, string Namespace, MethodReference? TakenBy)> Literals =>
-        from type in _module.GetTypes()
+        from type in Types
         from method in type.Methods.Where(method => method.HasBody)
         from instruction in method.Body.Instructions.Where(instruction => instruction.OpCode == OpCodes.Ldstr)
         let space = new CodeReference(type, type, null).ToNamespace
@@ -47,13 +48,17 @@ internal sealed class CompiledCode
 
     /// <summary>Its methods that have a body.</summary>
     public IEnumerable<MethodDefinition> Methods =>
-        _module.GetTypes().SelectMany(type => type.Methods).Where(method => method.HasBody);
+        Types.SelectMany(type => type.Methods).Where(method => method.HasBody);
 
     /// <summary>The values of the constants of one of its types.</summary>
-    public IEnumerable<object> ConstantsOf(string type) => _module.GetTypes().Single(one => one.Name == type).Fields
+    public IEnumerable<object> ConstantsOf(string type) => Types.Single(one => one.Name == type).Fields
         .Where(one => one.HasConstant).Select(one => one.Constant);
 
-    public static CompiledCode Read(string file) => new(ModuleDefinition.ReadModule(file));
+    public static CompiledCode Read(params string[] files)
+    {
+        var resolver = new Resolver();
+        return new([.. files.Select(resolver.Add)]);
+    }
 
     /// <summary>The types that a type's public members are made of.</summary>
     public static IEnumerable<TypeReference> Surface(TypeDefinition type) =>
@@ -114,4 +119,15 @@ internal sealed class CompiledCode
     private static IEnumerable<TypeReference> AttributeTypes(CustomAttribute attribute) =>
         attribute.ConstructorArguments.Select(argument => argument.Value)
             .OfType<TypeReference>().Append(attribute.AttributeType);
+
+    // A call from one assembly into another must lead to the same definitions as its own calls do.
+    private sealed class Resolver : DefaultAssemblyResolver
+    {
+        public ModuleDefinition Add(string file)
+        {
+            var module = ModuleDefinition.ReadModule(file, new ReaderParameters { AssemblyResolver = this });
+            RegisterAssembly(module.Assembly);
+            return module;
+        }
+    }
 }

@@ -27,7 +27,8 @@ public sealed class EngineTests
             Staged.Cmdlets.Assemblies,
             name => Assert.True(
                 Staged.IsFramework(name)
-                    || name is "System.Management.Automation" or "ZabbixDR.Model" or "ZabbixDR.Engine",
+                    || name is "System.Management.Automation" or "ZabbixDR.Model" or "ZabbixDR.Engine"
+                        or "ZabbixDR.Checks",
                 name));
 
     [Fact]

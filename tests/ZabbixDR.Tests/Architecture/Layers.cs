@@ -21,8 +21,11 @@ internal static class Layers
         ["Snapshots"],
         ["Backups"],
         ["Recovery", "Schedules"],
+        ["Setup", "Compatibility"],
+
+        // These are in the project ZabbixDR.Checks.
         ["Checks"],
-        ["Setup", "Status", "Monitoring", "Compatibility"],
+        ["Status", "Monitoring"],
         ["Evidence"],
     ];
 

@@ -5,7 +5,7 @@ using ZabbixDR.Tests.Hosting;
 namespace ZabbixDR.Tests.Help;
 
 /// <summary>
-/// The commands and links in README, docs and about topics. The examples of the help are in the pages of docs/reference/cmdlets.
+/// The commands and links in README, docs and about topics. The examples of the help are in docs/reference/cmdlets.
 /// </summary>
 public sealed partial class DocumentTests
 {

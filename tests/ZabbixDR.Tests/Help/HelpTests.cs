@@ -70,7 +70,7 @@ public sealed class HelpTests(SharedSession shared) : IClassFixture<SharedSessio
             generated,
             page => Assert.True(
                 committed[page.Key] == page.Value,
-                $"docs/reference/cmdlets/{page.Key} is stale: dotnet build src/ZabbixDR -t:Stage writes it; commit it."));
+                $"docs/reference/cmdlets/{page.Key} is stale: dotnet build src/ZabbixDR -t:Stage writes it."));
     }
 
     private static SortedDictionary<string, string> Pages(string folder) =>

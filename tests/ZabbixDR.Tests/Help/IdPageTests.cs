@@ -52,8 +52,9 @@ public sealed partial class IdPageTests
     public void Every_check_id_in_the_source_is_on_the_page()
     {
         var listed = Ids("checks.md");
-        var engine = Path.Combine(s_root, "src", "ZabbixDR.Engine");
-        var written = Directory.EnumerateFiles(engine, "*.cs", SearchOption.AllDirectories).Select(File.ReadAllText)
+        string[] engine = [$"{s_root}/src/ZabbixDR.Engine", $"{s_root}/src/ZabbixDR.Checks"];
+        var written = engine.SelectMany(project => Directory.GetFiles(project, "*.cs", SearchOption.AllDirectories))
+            .Select(File.ReadAllText)
             .Where(code => code.Contains("DrCheck", StringComparison.Ordinal))
             .SelectMany(code => IdInCode().Matches(code).Select(match => match.Groups["id"].Value)).ToList();
 

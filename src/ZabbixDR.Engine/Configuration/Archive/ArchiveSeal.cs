@@ -5,7 +5,8 @@ using ZabbixDR.Engine.Nodes.Secrets;
 namespace ZabbixDR.Engine.Configuration.Archive;
 
 /// <summary>
-/// Encrypts an archive, and proves that it is unchanged. The format is for openssl on any host (docs/reference/security.md):
+/// Encrypts an archive, and proves that it is unchanged. The format is for openssl on any host
+/// (docs/reference/security.md):
 /// a line with an HMAC-SHA256 of all that follows it, then what <c>openssl enc -aes-256-cbc -pbkdf2</c> writes.
 /// </summary>
 internal static class ArchiveSeal

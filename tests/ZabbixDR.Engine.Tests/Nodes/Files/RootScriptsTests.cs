@@ -100,7 +100,7 @@ public sealed partial class RootScriptsTests
     private static bool IsShell(string line) => InScript().IsMatch(line) || Redirect().IsMatch(line);
 
     private static string Engine([CallerFilePath] string here = "") =>
-        Path.GetFullPath(Path.Combine(Path.GetDirectoryName(here)!, "../../../../src/ZabbixDR.Engine"));
+        Path.GetFullPath(Path.Combine(Path.GetDirectoryName(here)!, "../../../../src"));
 
     [GeneratedRegex(@"^\s*(//|#)")]
     private static partial Regex IsComment();

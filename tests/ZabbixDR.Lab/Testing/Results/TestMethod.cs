@@ -15,6 +15,9 @@ internal sealed record TestMethod(string Name, bool IsExtended = false, string? 
     /// <summary>The value of the trait Category that marks the extended suite.</summary>
     public const string ExtendedCategory = "Campaign";
 
+    /// <summary>The value of the trait Category for the unit tests that --quick leaves out.</summary>
+    public const string SlowCategory = "Slow";
+
     /// <summary>The trait of an extended class that takes about five minutes or more: roughly how many.</summary>
     public const string MinutesTrait = "Minutes";
 
@@ -29,6 +32,8 @@ internal sealed record TestMethod(string Name, bool IsExtended = false, string? 
 
     /// <summary>Whether it has <see cref="WaitingLoad"/>.</summary>
     public bool MostlyWaits { get; init; }
+
+    public bool IsSlow { get; init; }
 
     /// <summary>Its class, with the namespace.</summary>
     public string FullClass => Name[..Math.Max(Name.LastIndexOf('.'), 0)];
@@ -58,6 +63,7 @@ internal sealed record TestMethod(string Name, bool IsExtended = false, string? 
         {
             Minutes = int.Parse(traits[MinutesTrait].FirstOrDefault("0"), CultureInfo.InvariantCulture),
             MostlyWaits = traits["Load"].Contains(WaitingLoad),
+            IsSlow = traits["Category"].Contains(SlowCategory),
         };
     }
 

@@ -132,7 +132,7 @@ public sealed class InstallMonitoring
             rules[kind] = new JsonObject { ["createMissing"] = true, ["updateExisting"] = true };
         }
 
-        var source = EmbeddedText.Read("zabbixdr-template.yaml");
+        var source = EmbeddedText.Read("zabbixdr-template.yaml", typeof(InstallMonitoring));
         return new JsonObject { ["format"] = "yaml", ["source"] = source, ["rules"] = rules };
     }
 

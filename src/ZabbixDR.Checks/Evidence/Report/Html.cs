@@ -41,7 +41,7 @@ internal sealed partial class Html(int literalLength, int formattedCount)
     public static Html Embedded(string name)
     {
         var html = new Html(0, 0);
-        html.AppendLiteral(Files.EmbeddedText.Read(name));
+        html.AppendLiteral(Files.EmbeddedText.Read(name, typeof(Html)));
         return html;
     }
 

@@ -81,7 +81,8 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
     {
         string[] queries =
         [
-            "SELECT '', '' FROM pg_file_settings WHERE seqno < 0", EmbeddedText.Read("configuration-errors.sql"),
+            "SELECT '', '' FROM pg_file_settings WHERE seqno < 0",
+            EmbeddedText.Read("configuration-errors.sql", typeof(NextStart)),
         ];
         var rows = await ServiceFiles.AskPostgresAsync(deployment, node, queries, stop).ConfigureAwait(false);
         return new([.. rows.Select(row => $"{row.Name}: {row.Value}".TrimStart(':', ' '))]);
@@ -125,7 +126,8 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
         var (file, unit, _) = await ServiceFiles.PoolerAsync(pooler, node, stop).ConfigureAwait(false);
         string[] arguments =
         [
-            "-c", NodeScript.Read("check-pgbouncer.sh"), "zabbixdr", ProgramReading.Of(unit, "pgbouncer") ?? "",
+            "-c", NodeScript.Read("check-pgbouncer.sh", typeof(NextStart)), "zabbixdr",
+            ProgramReading.Of(unit, "pgbouncer") ?? "",
             pooler.ConfigFile, file["auth_file"] is ['/', ..] users ? users : "", .. PoolerRules.Names(file),
         ];
         var command = new ObservingCommand("sh", arguments)

@@ -9,9 +9,10 @@ namespace ZabbixDR.Engine.Evidence.Runbook;
 /// <param name="name">The name of its file, without the extension.</param>
 internal sealed partial class Procedure(string name)
 {
-    private static readonly string[] s_shared = EmbeddedText.Read("shared-steps.md").Split("\n## ");
+    private static readonly string[] s_shared =
+        EmbeddedText.Read("shared-steps.md", typeof(Procedure)).Split("\n## ");
 
-    private readonly string _text = EmbeddedText.Read($"{name}.md");
+    private readonly string _text = EmbeddedText.Read($"{name}.md", typeof(Procedure));
 
     public string Title => _text["# ".Length.._text.IndexOf('\n', StringComparison.Ordinal)];
 

@@ -14,7 +14,7 @@ namespace ZabbixDR.Engine.Checks.Trials;
 /// <param name="Text">Its version line, or its error.</param>
 internal sealed partial record ProgramReading(string Path, int ExitCode, string Text)
 {
-    private static readonly string s_script = NodeScript.Read("program-versions.sh");
+    private static readonly string s_script = NodeScript.Read("program-versions.sh", typeof(ProgramReading));
     private static readonly string[] s_searchPaths = ["PATH", "PYTHONPATH", "LD_LIBRARY_PATH"];
 
     /// <summary>The first version in the text, with three parts.</summary>

@@ -23,7 +23,7 @@ internal enum ConnectionKind
 /// <summary>A new HTTP or TLS connection from a node, with the files of a service there. Keys stay there.</summary>
 internal sealed record ServiceConnection(ConnectionKind Kind, string Url)
 {
-    private static readonly string s_script = NodeScript.Read("try-connections.py");
+    private static readonly string s_script = NodeScript.Read("try-connections.py", typeof(ServiceConnection));
 
     public bool Verifies { get; init; }
 

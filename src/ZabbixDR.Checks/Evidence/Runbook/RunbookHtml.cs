@@ -27,7 +27,7 @@ internal static partial class RunbookHtml
             <meta charset="utf-8">
             <title>{WebUtility.HtmlEncode(title)}</title>
             <style>
-            {EmbeddedText.Read("runbook.css")}</style>
+            {EmbeddedText.Read("runbook.css", typeof(RunbookHtml))}</style>
             </head>
             <body>
             {Comment().Replace(body, comment => $"<i>{comment}</i>")}</body>
