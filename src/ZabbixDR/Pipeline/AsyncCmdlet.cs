@@ -39,8 +39,8 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
     /// <summary>The advice if <see cref="TakesOneInput"/> refuses a pipeline.</summary>
     protected virtual string SeveralInputsRemedy => "Select the one that you mean, for example with Where-Object.";
 
-    /// <summary>The warning for an empty pipeline, where silence could pass for success; null for none.</summary>
-    protected virtual string? EmptyPipelineWarning => null;
+    /// <summary>The message for an empty pipeline, where silence could pass for success; null for none.</summary>
+    protected virtual string? EmptyPipelineNotice => null;
 
     /// <summary>Runs at the very end, also after a failure and after Ctrl+C.</summary>
     protected virtual Task CleanAsync() => Task.CompletedTask;
@@ -77,9 +77,9 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
         {
             RunEnd();
         }
-        else if (EmptyPipelineWarning is { } warning)
+        else if (EmptyPipelineNotice is { } notice)
         {
-            WriteWarning(warning);
+            Say(notice);
         }
 
         // Fail also if there was no question: otherwise a schedule would work for a week and then fail.

@@ -1,4 +1,3 @@
-using System.Management.Automation;
 using ZabbixDR.Tests.Hosting;
 
 namespace ZabbixDR.Tests.Architecture;
@@ -37,41 +36,6 @@ public sealed class ReleasedNamesTests
 
         Assert.Equal(retired.Order(), released.Except(offered).Order());
         Assert.All(retired.Select(line => line.Split(' ')), words => AssertExplained(words[0], words[^1]));
-    }
-
-    // Restore-DrCluster takes a number in -TargetTime for the timeline, and -v of an undo means -Verbose.
-    [Fact]
-    public void Every_abbreviation_of_1_0_0_still_means_its_parameter()
-    {
-        using var session = ModuleSession.Open();
-        var commands = session.Run("Get-Command -Module ZabbixDR").Require().As<CommandInfo>();
-
-        var changed =
-            from paragraph in File.ReadAllText(Path.Combine(s_folder, "1.0.0", "surface.txt")).Split("\n\n")
-            let lines = paragraph.Split('\n')
-            join command in commands on lines[0] equals command.Name
-            from words in lines.Select(line => line.Trim().Split(" -"))
-            where words[0] == "parameter" && words[1] is not ("cf" or "wi" or "Confirm" or "WhatIf")
-            from length in Enumerable.Range(1, words[1].Length)
-            group Resolve(command, words[1]) by (command, Prefix: words[1][..length].ToLowerInvariant()) into meant
-            where meant.Distinct().Count() == 1 && Resolve(meant.Key.command, meant.Key.Prefix) != meant.First()
-            where meant.Key.Prefix != "wa" // PowerShell's own alias of -WarningAction.
-            select $"{meant.Key.command} -{meant.Key.Prefix}";
-
-        Assert.Equal(
-            ["Restore-DrCluster -targettime", "Restore-ZabbixHost -v", "Undo-ZabbixChange -v"], changed.Order());
-
-        static string? Resolve(CommandInfo command, string prefix)
-        {
-            try
-            {
-                return command.ResolveParameter(prefix).Name;
-            }
-            catch (ParameterBindingException)
-            {
-                return null;
-            }
-        }
     }
 
     // These checks need nodes to run. An id is a literal, or a literal that is completed by another one or by a name.

@@ -149,19 +149,19 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
     public string? Node { get; set; }
 
     /// <summary>Number of the repository, 1 to 256. Default: the one that has most of the WAL.</summary>
-    [Parameter, ValidateRange(1, 256)]
+    [Parameter, ValidateRange(1, 256), Alias("R", "Re")]
     public int? Repository { get; set; }
 
     /// <summary>Timeline whose WAL is read. Default: the newest.</summary>
     [Parameter]
-    [ValidateRange(1, int.MaxValue)]
+    [ValidateRange(1, int.MaxValue), Alias("Timel", "Timeli")]
     public int? Timeline { get; set; }
 
     /// <summary>
     /// Result of Invoke-PgRestoreDrill -Keep, for a time before the loss. Its catalogue has the names of what was
     /// dropped since.
     /// </summary>
-    [Parameter, Deserialized(typeof(PgRestoreDrill))]
+    [Parameter, Deserialized(typeof(PgRestoreDrill)), Alias("Na", "Nam")]
     public PgRestoreDrill? NamesFrom { get; set; }
 
     /// <summary>

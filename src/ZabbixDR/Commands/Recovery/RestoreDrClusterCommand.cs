@@ -85,6 +85,7 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
     /// for each node, the newest one in configuration.directory that has its files.
     /// </summary>
     [Parameter, ArgumentCompleter(typeof(ConfigurationBackupCompleter)), ValidateNotNullOrEmpty]
+    [Alias("A")]
     public string? ArchivePath { get; set; }
 
     /// <summary>Number of the repository. Default: the one that answers and reaches furthest.</summary>

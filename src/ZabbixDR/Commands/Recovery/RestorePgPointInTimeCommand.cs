@@ -122,6 +122,7 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     [Parameter]
     [ArgumentCompleter(typeof(NodeCompleter))]
     [ValidateNotNullOrEmpty]
+    [Alias("N")]
     public string? Node { get; set; }
 
     /// <summary>
@@ -139,7 +140,7 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     /// outage is then as long as the whole recovery.
     /// </summary>
     [Parameter]
-    [Alias("St", "Sto", "Stop")]
+    [Alias("St", "Sto", "Stop", "S")]
     public SwitchParameter StopFirst { get; set; }
 
     /// <summary>
@@ -156,6 +157,7 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     /// data directory that cannot be renamed. Stops the service first. The old data is then only on the standbys.
     /// </summary>
     [Parameter]
+    [Alias("In", "InP")]
     public SwitchParameter InPlace { get; set; }
 
     /// <summary>

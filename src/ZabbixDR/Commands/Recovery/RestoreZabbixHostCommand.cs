@@ -86,8 +86,8 @@ public sealed class RestoreZabbixHostCommand : ZabbixUndoCmdlet
 
     /// <summary>Number of the transaction that deleted the hosts or unlinked the template, 3 or higher.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Xid", ValueFromPipelineByPropertyName = true)]
-    [Alias("Xid")]
-    [ValidateRange(3u, uint.MaxValue)]
+    [Alias("Xid", "Ta", "Tar", "Targ", "Targe", "Target")]
+    [DeclinesNull, ValidateRange(3u, uint.MaxValue)]
     [PropertyOf(typeof(PgWalTransaction), typeof(ZabbixAuditEntry))]
     public uint TargetXid { get; set; }
 
@@ -116,7 +116,7 @@ public sealed class RestoreZabbixHostCommand : ZabbixUndoCmdlet
         $"{base.SeveralInputsRemedy} To undo all of these transactions, give -All and no name.";
 
     /// <inheritdoc/>
-    protected override string EmptyPipelineWarning => "The pipeline is empty, so no host was restored.";
+    protected override string EmptyPipelineNotice => "The pipeline is empty, so no host was restored.";
 
     /// <inheritdoc/>
     protected override Task ProcessAsync(CancellationToken cancellation)

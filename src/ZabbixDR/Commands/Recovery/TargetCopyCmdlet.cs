@@ -13,6 +13,7 @@ public abstract class TargetCopyCmdlet : RecoveryTargetCmdlet, ICopyParameters
     /// Node on which the copy is made. Default: the first suitable one: scratch nodes, then standbys, then the primary.
     /// </summary>
     [Parameter, ArgumentCompleter(typeof(NodeCompleter)), ValidateNotNullOrEmpty]
+    [Alias("N")]
     public string? Node { get; set; }
 
     /// <summary>

@@ -74,6 +74,7 @@ public sealed class UndoZabbixChangeCommand : ZabbixUndoCmdlet
 
     /// <summary>Overwrites the fields that were changed again since. It does not answer the question.</summary>
     [Parameter]
+    [Alias("F")]
     public SwitchParameter Force { get; set; }
 
     /// <summary>
@@ -84,7 +85,7 @@ public sealed class UndoZabbixChangeCommand : ZabbixUndoCmdlet
     public long[] ItemId { get; set; } = [];
 
     /// <inheritdoc/>
-    protected override string EmptyPipelineWarning =>
+    protected override string EmptyPipelineNotice =>
         "The pipeline has no transaction, so nothing was undone. Find-PgRecoveryTarget lists updates only with -All, "
         + "and the last minutes only with -ArchiveWal.";
 

@@ -49,6 +49,7 @@ public sealed class NewDrPlanCommand : PlanParametersCmdlet
     /// <summary>Recovery command in braces.</summary>
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = Braces)]
     [ValidateNotNull]
+    [Alias("S")]
     public ScriptBlock? ScriptBlock { get; set; }
 
     /// <summary>File to save the plan to. Default: the plan is not saved.</summary>
@@ -58,6 +59,7 @@ public sealed class NewDrPlanCommand : PlanParametersCmdlet
 
     /// <summary>Replaces an existing file.</summary>
     [Parameter]
+    [Alias("F", "Fo", "For", "Forc")]
     public SwitchParameter Force { get; set; }
 
     /// <inheritdoc/>

@@ -14,19 +14,20 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = "Time")]
     [Moment]
     [ValidateNotNullOrEmpty]
-    [Alias("Time")]
+    [Alias("Time", "TargetT", "TargetTi", "TargetTim")]
     public virtual string TargetTime { get; set; } = "";
 
     /// <summary>Time zone of -TargetTime if it has no offset, such as Europe/Berlin.</summary>
     [Parameter(ParameterSetName = "Time")]
     [ArgumentCompleter(typeof(TimeZoneCompleter))]
     [ValidateNotNullOrEmpty]
+    [Alias("Ti", "Tim")]
     public string? TimeZone { get; set; }
 
     /// <summary>LSN (WAL position) to recover to, as PostgreSQL writes it: 0/1F000028.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Lsn")]
     [Form(TextForm.WalPosition)]
-    [Alias("Lsn")]
+    [Alias("Lsn", "L")]
     public string TargetLsn { get; set; } = "";
 
     /// <summary>
@@ -50,6 +51,7 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
 
     /// <summary>Recovers to the end of the backup, where the set is consistent for the first time.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Immediate")]
+    [Alias("I")]
     public SwitchParameter Immediate { get; set; }
 
     /// <summary>
@@ -77,6 +79,7 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     [Parameter(ParameterSetName = "Time")]
     [Parameter(ParameterSetName = "Lsn")]
     [Parameter(ParameterSetName = "Xid")]
+    [Alias("E", "Ex", "Exc", "Excl", "Exclu")]
     public virtual SwitchParameter Exclusive { get; set; }
 
     /// <summary>
@@ -103,6 +106,7 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     /// <summary>The same as -TargetTimeline, but never taken from a piped object.</summary>
     [Parameter]
     [ValidateRange(1, int.MaxValue)]
+    [Alias("Timel", "Timeli")]
     public int? Timeline { get; set; }
 
     /// <inheritdoc/>

@@ -93,9 +93,9 @@ public sealed partial class PipelinePairTests
     {
         using var session = ModuleSession.Open();
 
-        var run = session.Run($"@() | {command} -Confirm:$false").Require();
+        var run = session.Run($"@() | {command} -Confirm:$false -WarningAction Stop 6>&1").Require();
 
-        Assert.Contains(said, Assert.Single(run.Warnings), StringComparison.Ordinal);
+        Assert.Contains(said, $"{Assert.Single(run.Output)}", StringComparison.Ordinal);
     }
 
     [Fact]
