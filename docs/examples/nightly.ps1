@@ -12,6 +12,7 @@ pwsh -NonInteractive -File nightly.ps1 /etc/zabbixdr/zabbixdr.yaml /srv/share/re
 param([string] $Topology = './zabbixdr.yaml', [string] $Report = './readiness.html')
 
 $ErrorActionPreference = 'Stop'
+$PSStyle.OutputRendering = 'PlainText'    # no colour codes in the log
 Connect-DrDeployment $Topology
 
 # A test returns its result, and leaves the decision to the script.

@@ -2,7 +2,7 @@ using Xunit.Abstractions;
 
 namespace ZabbixDR.Lab.Tests;
 
-/// <summary>The runbooks of the package run as they are, in a real PowerShell, and leave a readable log.</summary>
+/// <summary>The runbooks of each version run as they are, in a real PowerShell, and leave a readable log.</summary>
 [Collection(LabTestGroup.Name)]
 [Trait("Category", "Campaign")]
 public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper output) : IAsyncLifetime
@@ -12,6 +12,12 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
 
     private TwoSiteLab Lab => fixture.Lab;
 
+    /// <summary>The script of each release, and that of the package if it differs.</summary>
+    public static TheoryData<string> Versions(string name) => new(
+        Directory.GetFiles(Repository.In("tests/Released"), name, SearchOption.AllDirectories).Order()
+            .Append(Path.Combine(s_module, "manual", "examples", name))
+            .DistinctBy(File.ReadAllText).Select(file => Path.GetRelativePath(Repository.Root, file)));
+
     public Task InitializeAsync() => Lab.WaitHealthyAsync();
 
     public Task DisposeAsync()
@@ -20,13 +26,13 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
         return Task.CompletedTask;
     }
 
-    [PowerShellFact]
-    public async Task The_nightly_script_takes_and_verifies_all_backups_and_ends_with_the_verdict()
+    [PowerShellTheory, MemberData(nameof(Versions), "nightly.ps1")]
+    public async Task The_nightly_script_takes_and_verifies_all_backups_and_ends_with_the_verdict(string script)
     {
         var (before, report) = (NewestSet(), Path.Combine(_folder, "report.html"));
 
         // The lab's topology wants scheduled jobs, and has none.
-        var log = await RunAsync(10, "nightly.ps1", "-Report", report);
+        var log = await RunAsync(10, script, "-Report", report);
 
         Assert.NotEqual(before, NewestSet());
         Assert.Matches($@"no fault affects\s+{NewestSet()}", log);
@@ -34,8 +40,8 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
         Assert.True(File.Exists(report));
     }
 
-    [PowerShellFact]
-    public async Task The_script_for_deleted_data_brings_back_a_table()
+    [PowerShellTheory, MemberData(nameof(Versions), "deleted-data.ps1")]
+    public async Task The_script_for_deleted_data_brings_back_a_table(string script)
     {
         var leader = await Lab.LeaderAsync();
         await Lab.QueryAsync(leader, "zabbix", "CREATE TABLE public.example AS SELECT generate_series(1, 7) AS n");
@@ -43,7 +49,7 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
         var after = $"{DateTimeOffset.UtcNow:O}";
         await Lab.QueryAsync(leader, "zabbix", "DROP TABLE public.example");
 
-        var log = await RunAsync(0, "deleted-data.ps1", "-Table", "example", "-After", after, "-Confirm:$false");
+        var log = await RunAsync(0, script, "-Table", "example", "-After", after, "-Confirm:$false");
 
         var rows = await Lab.QueryAsync(leader, "zabbix", "SELECT count(*) FROM public.example");
         await Lab.QueryAsync(leader, "zabbix", "DROP TABLE public.example");
@@ -51,8 +57,8 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
         Assert.Matches(@"(?s)Reachable +: True.*Rows +: 7", log);
     }
 
-    [PowerShellFact]
-    public async Task The_script_for_deleted_data_brings_back_a_host()
+    [PowerShellTheory, MemberData(nameof(Versions), "deleted-data.ps1")]
+    public async Task The_script_for_deleted_data_brings_back_a_host(string script)
     {
         var frontend = new FrontendApi(Lab);
         await frontend.StartAsync();
@@ -63,7 +69,7 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
             var after = $"{DateTimeOffset.UtcNow:O}";
             await frontend.DeleteAsync("host", hosts);
 
-            await RunAsync(0, "deleted-data.ps1", "-Name", "example01", "-After", after, "-Confirm:$false");
+            await RunAsync(0, script, "-Name", "example01", "-After", after, "-Confirm:$false");
 
             var found = await frontend.AskAsync("host.get", """{"filter":{"host":"example01"}}""");
             Assert.Equal(hosts[0], $"{Assert.Single(found.EnumerateArray()).GetProperty("hostid")}");
@@ -75,15 +81,15 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
         }
     }
 
-    [PowerShellFact]
-    public async Task The_script_for_a_lost_site_fails_over_and_takes_new_backups()
+    [PowerShellTheory, MemberData(nameof(Versions), "site-loss.ps1")]
+    public async Task The_script_for_a_lost_site_fails_over_and_takes_new_backups(string script)
     {
         var before = NewestSet();
         try
         {
             await Lab.KillAsync("B");
 
-            var log = await RunAsync(0, "site-loss.ps1", "-To", "A", "-Fenced", "B", "-Confirm:$false");
+            var log = await RunAsync(0, script, "-To", "A", "-Fenced", "B", "-Confirm:$false");
 
             Assert.Equal("f", await Lab.QueryAsync("pg-siteA", "zabbix", "SELECT pg_is_in_recovery()"));
             Assert.Matches(@"(?s)Succeeded.*pg-siteA +A +Leader.*Reachable +: True.*\nValid .*Next +: ", log);
@@ -96,7 +102,7 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
     }
 
     [Fact]
-    public async Task The_runbook_in_README_brings_back_a_deleted_host()
+    public async Task The_runbook_in_README_brings_back_a_deleted_host_and_then_the_database()
     {
         var readme = await File.ReadAllTextAsync(Repository.In("README.md"));
         var block = readme.Split("```powershell\nConnect-DrDeployment ./zabbixdr.yaml\n")[1].Split("```")[0];
@@ -115,6 +121,13 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
 
             const string Query = "SELECT hostid FROM hosts WHERE host = 'web01'";
             Assert.Equal(hosts[0], await Lab.QueryAsync(await Lab.LeaderAsync(), "zabbix", Query));
+
+            const string Users = "SELECT count(*) FROM users";
+            var users = await Lab.QueryAsync(await Lab.LeaderAsync(), "zabbix", $"{Users}; TRUNCATE users CASCADE");
+
+            session.Run(paragraphs[2]).Require();
+
+            Assert.Equal(users, await Lab.QueryAsync(await Lab.LeaderAsync(), "zabbix", Users));
         }
         finally
         {
@@ -127,7 +140,7 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
 
     private async Task<string> RunAsync(int exitCode, string script, params string[] arguments)
     {
-        var file = Path.Combine(s_module, "manual", "examples", script);
+        var file = Repository.In(script);
         var command = new ExternalCommand(
         [
             PowerShellFactAttribute.Program!.FullName, "-NoProfile", "-NonInteractive", "-File", file,

@@ -1,6 +1,5 @@
 namespace ZabbixDR.Lab.Tests;
 
-/// <inheritdoc cref="PowerShellFactAttribute"/>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class PowerShellTheoryAttribute : TheoryAttribute
 {

@@ -99,6 +99,12 @@ public abstract class RunCmdlet : ArchiveCmdlet
             WriteFailure(HistoryErrors.HistoryNotCarried(recovery));
         }
 
+        // A script may collect the warnings for the next shift. It must not miss a task, such as keeping a fence.
+        foreach (var task in MyInvocation.BoundParameters.ContainsKey("WarningVariable") ? result.ToDo : [])
+        {
+            WriteWarning(task);
+        }
+
         return true;
     }
 }

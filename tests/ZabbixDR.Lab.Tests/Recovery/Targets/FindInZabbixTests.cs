@@ -207,9 +207,9 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
         await _api.CreateAsync("usermacro", $$"""{"hostid":"{{host}}","macro":"{$OWNER}","value":"anna"}""");
         await QueryAsync($"DELETE FROM {Lab.Plan.Generation.ZabbixSchema}.auditlog");
         var change = Assert.Single(Find("-Table hostmacro -All -ArchiveWal"));
-        var cleaned = fixture.Session.Run($"Find-PgRecoveryTarget '{_after}' -Name {_prefix} -All").Require();
-        Assert.Empty(cleaned.Output);
-        Assert.Contains(cleaned.Warnings, text => text.Contains("without an entry", StringComparison.Ordinal));
+        var search = $"Find-PgRecoveryTarget '{_after}' -Name {_prefix} -All -WarningAction Stop";
+        Assert.Empty(fixture.Session.Run($"{search} -InformationVariable global:said").Require().Output);
+        Assert.Matches("without an entry", string.Concat(fixture.Session.Run("$said").Output));
 
         // The segment after the commit's and the newest one may be read anyway. Only a search reads one between them.
         await QueryAsync("CREATE TABLE find_days (); SELECT pg_switch_wal()");

@@ -72,7 +72,7 @@ internal sealed class AuditSearch(
         if (search.IsByAudit && AuditedTransactions.LeftOut(audited, isWhole, _tables) is { } leftOut)
         {
             // An empty result could pass for proof that nothing was changed.
-            messages?.Report(new OperationMessage(results.Count == 0, leftOut) { IsNotice = results.Count > 0 });
+            messages?.Report(new OperationMessage(IsWarning: false, leftOut) { IsNotice = true });
         }
 
         await TellOfHostsAsync(cancellation).ConfigureAwait(false);
