@@ -47,6 +47,11 @@ BeforeDiscovery {
 
     function Get-Message([object] $Check) {
         if ($Check.Status -eq 'Skipped') { return $Check.Finding }
+        $missed = $repeated::MissedNode($Check.Node, $Check.Finding)
+        $cause = $causes | Where-Object { $_.Node -eq $missed -and $_.Id -ne $Check.Id }
+        if ($cause -and $Check.Status -eq 'Error' -and -not $Check.IsAccepted) {
+            return "Error: $missed is unreachable. See $($cause.Id)."
+        }
         $lines = @("$($Check.Status): $($Check.Finding)")
         if ($Check.IsAccepted) {
             $day = $Check.AcceptedUntil.ToString('yyyy-MM-dd', [cultureinfo]::InvariantCulture)
@@ -79,12 +84,19 @@ BeforeDiscovery {
         $arguments = @{ Id = $Id; Exclude = $Exclude }
         if ($Topology) { $arguments.Topology = $Topology }
         if ($null -ne $FailOnWarning) { $arguments.FailOnWarning = $FailOnWarning }
-        $checks = (Test-DrReadiness @arguments -Summary -ErrorAction Stop).Checks
+        $summary = Test-DrReadiness @arguments -Summary -ErrorAction Stop
+        $checks = $summary.Checks
         if (-not ($checks | Where-Object Status -ne Skipped)) {
             throw "Every check was skipped: $(@($checks | ForEach-Object { "$($_.Id): $($_.Finding)" }) -join '; ')"
         }
 
-        $tests = $checks | Group-Object Id, Node | ForEach-Object { ConvertTo-Test $_.Group }
+        # An unreachable node explains many failures, so it comes first. The rest has the order in which to fix it.
+        $repeated = [ZabbixDR.Pipeline.Output.RepeatedFindings]
+        $causes = @($summary.Findings | Where-Object { $repeated::IsUnreachable($_.Node, $_.Finding) } |
+            Group-Object Node | ForEach-Object { $_.Group[0] })
+        $order = @($causes; $summary.Findings; $checks).ForEach{ "$($_.Id) $($_.Node)" }
+        $tests = $checks | Group-Object { "$($_.Id) $($_.Node)" } | Sort-Object { $order.IndexOf($_.Name) } |
+            ForEach-Object { ConvertTo-Test $_.Group }
     }
     catch {
         # Pester 5 writes an empty report after an error in discovery. With all tags, no tag filter hides this test.

@@ -97,6 +97,50 @@ public sealed class ScreenTests
             [" 1. Warn  x on a, b", "    reading on <node> failed"], lines.Where(line => line.StartsWith(' ')));
     }
 
+    [Theory]
+    [InlineData("$checks", 1, 13)]
+    [InlineData("$checks | ForEach-Object { $copier::Deserialize($copier::Serialize($_)) }", 1, 13)]
+    [InlineData("[pscustomobject]@{ PSTypeName = 'ZabbixDR.DrReadinessSummary'; Findings = $checks }", 1, 6)]
+    [InlineData("$checks; $checks", 2, 24)]
+    public void An_unreachable_node_is_explained_once(string script, int explanations, int lineCount)
+    {
+        using var session = ModuleSession.Open();
+
+        var lines = Show(session, $$"""
+            $copier = [Management.Automation.PSSerializer]
+            $cause = 'Connecting to 10.0.0.2 port 22 on b failed: No route to host'
+            $checks = @(1..8 | ForEach-Object {
+                $finding = "Trial $_`: $cause"
+                [ZabbixDR.DrCheck]@{ Status = 'Error'; Id = "x$_"; Node = 'b'; Finding = $finding; Remediation = 'Up' }
+            })
+            $untried = 'the login could not be tried: b does not answer'
+            $checks += [ZabbixDR.DrCheck]@{ Status = 'Error'; Id = 'y'; Node = 'a'; Finding = $untried }
+            {{script}}
+            """, null).Where(line => line.Length > 0).ToList();
+
+        Assert.Equal((explanations, lineCount), (lines.Sum(line => Count(line, "No route")), lines.Count));
+    }
+
+    [Theory]
+    [InlineData("x a full", "x b full", "as on a")]
+    [InlineData("x a a_is_full", "x b b_is_full", "as on a")]
+    [InlineData("x a full", "y a full", "as x")]
+    [InlineData("x a full", "x b empty", "empty")]
+    [InlineData("x a full,x a slow", "x b slow", "slow")]
+    public void A_repeated_finding_refers_to_its_first_row_if_that_is_clear(string earlier, string row, string shown)
+    {
+        using var session = ModuleSession.Open();
+
+        var lines = Show(session, $$"""
+            '{{earlier}},{{row}}' -split ',' | ForEach-Object {
+                $id, $node, $finding = $_ -split ' ' -replace '_', ' '
+                [ZabbixDR.DrCheck]@{ Status = 'Warn'; Id = $id; Node = $node; Finding = $finding }
+            }
+            """, null);
+
+        Assert.EndsWith($"  {shown}", lines.Last(line => line.Length > 0), StringComparison.Ordinal);
+    }
+
     // A script's output is one pipeline, in which PowerShell keeps the view of the first object.
     [Theory]
     [InlineData("$given")]

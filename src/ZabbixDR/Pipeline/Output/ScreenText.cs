@@ -17,22 +17,39 @@ public static partial class ScreenText
     private const int Readable = 40;
     private const int DeepestIndent = 8;
 
-    private static readonly ConditionalWeakTable<object, string> s_tables = [];
+    private static readonly ConditionalWeakTable<object, Table> s_tables = [];
 
     // What separates the next result from the one before; null if both are in the same table.
     [ThreadStatic]
     private static string? s_gap;
+
+    // Those of the next result's table. Format-Table enters none, and so shows each finding whole.
+    [ThreadStatic]
+    private static RepeatedFindings? s_findings;
 
     /// <summary>Notes the table of the next result. PowerShell's groups have an empty line below a header.</summary>
     /// <param name="output">A syntax tree of the view, which PowerShell parses anew for each output.</param>
     /// <param name="table">The name of the table; empty if the result is not a row.</param>
     public static void Enter(object output, string table)
     {
-        if (!s_tables.TryGetValue(output, out var last) || last != table)
+        if (!s_tables.TryGetValue(output, out var last) || last.Name != table)
         {
-            s_tables.AddOrUpdate(output, table);
-            s_gap = string.IsNullOrEmpty(last) ? "" : "\n";
+            s_gap = string.IsNullOrEmpty(last?.Name) ? "" : "\n";
+            s_tables.AddOrUpdate(output, last = new Table(table, new RepeatedFindings()));
         }
+
+        s_findings = last.Findings;
+    }
+
+    /// <summary>The text of a check's row, or a reference if an earlier row has the same cause.</summary>
+    public static string Once(PSObject check, string text)
+    {
+        var (findings, status) = (Interlocked.Exchange(ref s_findings, null), Of(nameof(DrCheck.Status)));
+        return findings is null || status is "Pass" or "Skipped" || Of(nameof(DrCheck.IsAccepted)) == bool.TrueString
+            ? text
+            : findings.Shorten(status, Of("Id"), Of("Node"), Of("Finding"), text);
+
+        string Of(string name) => $"{check.Properties[name]?.Value}";
     }
 
     /// <summary>The text before a result that begins or follows a table; null for any other.</summary>
@@ -128,4 +145,6 @@ public static partial class ScreenText
 
     [GeneratedRegex(@"\A(?:\w[\w ]{0,20} : | *(?:→ |[0-9]+\. )?)")]
     private static partial Regex Lead();
+
+    private sealed record Table(string Name, RepeatedFindings Findings);
 }
