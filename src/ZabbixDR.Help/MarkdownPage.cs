@@ -45,16 +45,16 @@ public static class MarkdownPage
 
         if (cmdlet.Related.Count > 0)
         {
-            var links = string.Join(", ", cmdlet.Related.Select(name => $"[{name}]({FileOf(name)})"));
+            var links = string.Join(", ", cmdlet.Related.Select(Link));
             page.Append(CultureInfo.InvariantCulture, $"\n## See also\n\n{links}\n");
         }
 
         return page.ToString();
     }
 
-    private static string FileOf(string name) => name.StartsWith("about_", StringComparison.Ordinal)
-        ? $"../../../src/ZabbixDR/en-US/{name}.help.txt"
-        : $"{name}.md";
+    private static string Link(string name) => name.StartsWith("about_", StringComparison.Ordinal)
+        ? $"`Get-Help {name}`"
+        : $"[{name}]({name}.md)";
 
     private static void AppendProperties(StringBuilder page, IReadOnlyList<OutputProperty> properties)
     {

@@ -117,7 +117,17 @@ public static class ReadinessChecks
         null,
         $"Looking for the readiness check {id}",
         "there is no check with this id",
-        $"The ids are: {string.Join(", ", Ids)}.");
+        NodeReadiness.Titles.Any(check => check.Id.Equals(id, StringComparison.OrdinalIgnoreCase))
+            ? "It belongs to Test-DrNode."
+            : $"{Similar(id)}. The Tab key completes an id.");
+
+    private static string Similar(string id)
+    {
+        var groups = Ids.ToLookup(one => one.Split('.')[0], StringComparer.OrdinalIgnoreCase);
+        return groups[id.Split('.')[0]].ToList() is [_, ..] similar
+            ? $"Similar ids are: {string.Join(", ", similar)}"
+            : $"The ids are: {string.Join(", ", groups.Select(group => $"{group.Key}.*"))}";
+    }
 
     /// <error>-Exclude leaves no readiness check.</error>
     private static DrException ReadinessChecksExcluded() => DrException.Of(

@@ -8,7 +8,7 @@ namespace ZabbixDR.Engine.Deployment;
 
 /// <summary>
 /// How a session reaches its nodes and services where that is not over the network
-/// (docs/development/lab.md).
+/// (docs/development/contributing.md).
 /// </summary>
 /// <param name="Node">Makes a node.</param>
 /// <param name="Etcd">Makes the transport to a member of etcd.</param>

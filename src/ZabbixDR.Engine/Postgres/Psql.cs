@@ -56,6 +56,9 @@ internal sealed partial record Psql(PostgresSettings Server, params string[] Sta
     /// <summary>The same for a person's script, which appends a query and reads its rows.</summary>
     public string[] ByHandForRows => [.. ShortLogin, "-d", Server.Database, "-XAtc"];
 
+    /// <summary>For a plan: without the settings of the session, which would hide the statements.</summary>
+    public string Shown => $"(psql) {string.Join("; ", Statements)}";
+
     private string? Script { get; init; }
 
     private string[] ShortLogin =>

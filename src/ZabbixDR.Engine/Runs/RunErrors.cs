@@ -31,7 +31,7 @@ internal sealed class RunErrors(RunHistory history)
     /// <error>The run failed before it changed anything in use.</error>
     public DrException NothingBegun(DrPlanStep? step, DrException failure, string? kept)
     {
-        const string Again = "Fix the cause and start again.";
+        var again = failure.Id == nameof(StepStopped) ? "You can start again." : "Fix the cause and start again.";
         var next = new RunOptions(history, RunLeftovers.None).Instead;
         var release = kept is null
             ? "The lock is released."
@@ -42,8 +42,35 @@ internal sealed class RunErrors(RunHistory history)
             step?.Node ?? failure.Node,
             Tried(step),
             Cause(step, failure),
-            $"Nothing that is in use was changed. {release} {next?.Advise(next.Command) ?? Again}",
+            $"Nothing that is in use was changed. {release} {next?.Advise(next.Command) ?? again}",
             failure);
+    }
+
+    /// <summary>The message after Ctrl+C. Unless a step has failed too, there is no cause to fix.</summary>
+    public string AfterStop(DrException told)
+    {
+        var options = new RunOptions(history, RunLeftovers.None);
+        if (told is not { Id: nameof(StepFailed), InnerException: DrException { Id: nameof(StepStopped) } }
+            || options is not { Resume: { } resume, StartOver: null } || history.EarlierFailures.Any())
+        {
+            return told.Message;
+        }
+
+        var steps = Plan.Steps.Select(step => (Step: step, history.Result(step).Status)).ToList();
+        var fenced =
+            from node in steps.GroupBy(one => one.Step.Node)
+            from unit in FenceUnit.FencedBy([.. node])
+            select (node.Key, $"{unit} is stopped and fenced.");
+        string?[] lines =
+        [
+            $"The run was stopped by the user after {steps.Count(one => IsDone(one.Status))} of {steps.Count} steps.",
+            .. NameList.ByText(fenced),
+            "It keeps its lock until you choose:",
+            $"  to resume:    {resume}",
+            options.Undo is { } undo ? $"  to roll back: {undo}" : null,
+            $"  to abandon:   {options.Abandon}; Get-DrScenario",
+        ];
+        return string.Join('\n', lines.OfType<string>());
     }
 
     private string Tried(DrPlanStep? step)

@@ -109,7 +109,9 @@ internal sealed class RunExecutor
         catch (Exception error) when (error is DrException or OperationCanceledException)
         {
             var told = await BreakOffAsync(error as DrException).ConfigureAwait(false);
-            throw cancellation.IsCancellationRequested ? new RunStoppedException(told, cancellation) : told;
+            throw cancellation.IsCancellationRequested
+                ? new RunStoppedException(_errors.AfterStop(told), told, cancellation)
+                : told;
         }
 
         // All steps are done. Cancellation and failures now cost only the figures.

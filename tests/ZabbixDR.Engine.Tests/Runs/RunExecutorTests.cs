@@ -6,6 +6,7 @@ using ZabbixDR.Engine.Tests.Time;
 
 namespace ZabbixDR.Engine.Tests.Runs;
 
+[Trait("Category", "Slow")]
 public sealed class RunExecutorTests
 {
     // Seeded: a failure names the seed, which shows it again.
@@ -188,11 +189,8 @@ public sealed class RunExecutorTests
 
         var stopped = await Assert.ThrowsAsync<RunStoppedException>(() => executor.RunAsync(null, stop.Token));
 
-        Assert.Contains(
-            "Step step-3 of A simulated run (run one) on node-3 failed", stopped.Message, StringComparison.Ordinal);
-        Assert.Contains("it was stopped by the user", stopped.Message, StringComparison.Ordinal);
-        Assert.Contains("Resume-DrRun one", stopped.Message, StringComparison.Ordinal);
-        Assert.Contains("\n  node-2: 1 of 1 steps done", stopped.Message, StringComparison.Ordinal);
+        Assert.Matches(@"^The run was stopped .*\n.*lock.*\n  to resume: +Resume-DrRun one\n", stopped.Message);
+        Assert.DoesNotMatch("failed|cause", stopped.Message);
         Assert.False(world.IsDone("step-3"));
         var run = await new RunExecutor(world.Work, world.Journal(fromElsewhere: false)!, world, world, _ => { })
             .RunAsync(null, CancellationToken.None);

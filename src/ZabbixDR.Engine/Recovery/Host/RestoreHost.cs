@@ -134,8 +134,9 @@ public static class RestoreHost
             [var only] => $"transaction {only.Xid}",
             _ => $"{mistakes.Count} transactions: {NameList.Of(mistakes.Select(one => $"{one.Xid}"), most: 5)}",
         };
-        var rollback =
-            source.Options.IsValuesOnly ? "none: added values stay" : "until it commits; then delete them again";
+        var rollback = source.Options.IsValuesOnly
+            ? "none: added values stay"
+            : "automatic if it fails. After a success, delete them in Zabbix";
         var details = deletions.Select(entry => $"{entry.Time:u} {entry.User} deleted {entry.Name}");
         return new(headline, "Bring them back?")
         {

@@ -16,7 +16,7 @@ internal static class PointInTimeOutline
     public static PlanOutline Of(PointInTimeRequest request, DrPlan plan)
     {
         var asks = plan.Steps.Any(step => step.Asks);
-        var start = asks ? "none before you are asked again; then from your yes" : "from now";
+        var start = asks ? "starts only when you confirm a second time, and lasts" : "from now";
         var rollback = request.InPlace ? $"after the restore has begun only from a standby, and {Rollback}" : Rollback;
         return new PlanOutline(Keeps(request), $"{start} {Until(request)}", rollback)
         {

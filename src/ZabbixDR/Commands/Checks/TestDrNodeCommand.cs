@@ -13,7 +13,7 @@ namespace ZabbixDR.Commands.Checks;
 /// <remarks>
 /// Use it after the setup, and when a command fails on one node. Each check returns an object with a stable id, the
 /// expected and the actual value, and what to do. If a node cannot be reached, it has one Fail, and its other checks
-/// are Skipped. Clocks are compared with the clock of the management host. The command changes nothing.
+/// are Errors. Clocks are compared with the clock of the management host. The command changes nothing.
 /// </remarks>
 /// <example>
 /// <code>Test-DrNode | Where-Object Status -notin Pass, Skipped | Format-List Id, Node, Finding, Remediation</code>

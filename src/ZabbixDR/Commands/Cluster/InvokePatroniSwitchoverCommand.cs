@@ -9,7 +9,7 @@ namespace ZabbixDR.Commands.Cluster;
 
 /// <summary>Switches the leader role of a healthy Patroni cluster over to another member.</summary>
 /// <remarks>
-/// <para>Use it before maintenance on the leader. Patroni stops the old leader first, so nothing is lost.</para>
+/// <para>Use it before maintenance on the leader. Patroni stops the old leader first.</para>
 /// <para>It refuses if no member can take over (NoCandidate, CandidateUnfit). The new leader must answer and stream,
 /// and must not be behind by more than maximum_lag_on_failover. It must be on the same timeline and must not have the
 /// tag nofailover. In synchronous mode, it must be a synchronous standby. The command also refuses while a recovery run

@@ -17,6 +17,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <item>Left: a point-in-time recovery or a failover has left it.</item>
 /// <item>Stray: it is not in the cluster's history. Usually a test restore was promoted and archived into the same
 /// stanza.</item>
+/// <item>EarlierDatabase: it is from before a major upgrade.</item>
 /// </list>
 /// <para>UpperEdge is the last commit in the archived WAL, because PostgreSQL stops a recovery only at a commit or
 /// abort after the target. The command reads it from the WAL and writes no file on the node. If that is not possible,

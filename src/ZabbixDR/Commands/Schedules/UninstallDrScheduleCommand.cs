@@ -37,7 +37,8 @@ public sealed class UninstallDrScheduleCommand : ScheduleCmdlet
             && AskToChange(removed.Node.Name, ActionOf("Remove scheduled jobs", removed)) is { } permit)
         {
             await removed.RunAsync(permit, cancellation);
-            SayArchiveIsOutdated();
+            Say($"{removed.Node.Name}:\n  {string.Join("\n  ", removed.Changes)}");
+            SayArchiveIsOutdated("If you keep using ZabbixDR, run Backup-DrConfiguration.");
         }
     }
 }

@@ -52,13 +52,13 @@ public abstract class DeploymentCmdlet : AsyncCmdlet
     /// Says once that a rebuild would undo this command's change. It is no warning, because that would end a script
     /// that stops at warnings between two nodes.
     /// </summary>
-    private protected void SayArchiveIsOutdated()
+    private protected void SayArchiveIsOutdated(
+        string advice = "Run Backup-DrConfiguration once all hosts work with it.")
     {
         if (!_isArchiveOutdated && Deployment.Configuration.HasAny())
         {
             _isArchiveOutdated = true;
-            SayLast(
-                "The configuration archive lacks this change. Run Backup-DrConfiguration once all hosts work with it.");
+            SayLast($"The configuration archive lacks this change. {advice}");
         }
     }
 

@@ -49,8 +49,8 @@ internal sealed record FreezePatroni : NodeStep, IAffectsHealthCheck
 
     public override string Caution() =>
         "Patroni is frozen until etcd is back, and answers no health check. A load balancer that asks it, such as "
-        + "HAProxy on /primary, drops the primary meanwhile: Zabbix then has no database. Direct connections continue, "
-        + "unless failsafe mode keeps the primary now: that may stop it once its standbys are frozen.";
+        + "HAProxy on /primary, drops the primary meanwhile: Zabbix then has no database. Direct connections continue. "
+        + "But if the primary runs in failsafe mode now, it may stop when its standbys no longer answer.";
 
     public override string Stops() => Unit;
 

@@ -126,7 +126,7 @@ public static class UndoChange
             ? QuestionPart.Essentials("nothing", "all other values", PlanOutline.NoDowntime, "none: added values stay")
             : QuestionPart.Essentials(
                 $"what {these} changed", "all later changes, unless -Force overwrites a conflict",
-                PlanOutline.NoDowntime, "until it commits; then repeat the change in Zabbix");
+                PlanOutline.NoDowntime, "automatic if it fails. After a success, repeat the change");
         return new($"{headline} {parts[^1].Path.CommittedAt:u}", question)
         {
             Details = parts.Count > 1 ? string.Join('\n', details) : null,

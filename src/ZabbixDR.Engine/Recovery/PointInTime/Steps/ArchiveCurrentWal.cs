@@ -47,7 +47,7 @@ internal sealed record ArchiveCurrentWal : NodeStep
             What = "Commit a message, switch the WAL segment, and wait until it is archived",
             Why = "PostgreSQL stops a recovery only at a commit. Without a later commit in the archive, "
                 + "the newest changes could not be recovered. WAL after the target stays in the archive.",
-            Commands = [$"{write}", $"{waiting}", ArchiveBypass.Command],
+            Commands = [write.Shown, waiting.Shown, ArchiveBypass.Command],
             Preparatory = true,
             Idempotent = true,
             Proof = "The closed segment has no .ready file any more, or the repository has the WAL for the target.",

@@ -28,7 +28,7 @@ internal sealed record CommitTestMessage : RunStep
         Id = "test-commit",
         What = "Commit a test message on the primary",
         Why = "The run has succeeded when the primary can commit, with its synchronous standby if it has one.",
-        Commands = [Psql.Stored(postgres.User, Arguments(postgres, run)).ToString()],
+        Commands = [Commit(postgres, run).Shown],
         Idempotent = true,
         Proof = "psql prints the LSN of the commit.",
         Undo = "Nothing to undo: the message is in the WAL only.",
@@ -70,8 +70,10 @@ internal sealed record CommitTestMessage : RunStep
     }
 
     /// <summary>The arguments of psql for a commit that adds no row.</summary>
-    public static new string[] Arguments(PostgresSettings postgres, string run) =>
-        Psql.OnCluster(postgres, $"SELECT pg_logical_emit_message(true, 'zabbixdr', '{run}')").Arguments;
+    public static new string[] Arguments(PostgresSettings postgres, string run) => Commit(postgres, run).Arguments;
+
+    private static Psql Commit(PostgresSettings postgres, string run) =>
+        Psql.OnCluster(postgres, $"SELECT pg_logical_emit_message(true, 'zabbixdr', '{run}')");
 
     /// <error>No server accepted the test commit.</error>
     private DrException NoServerWrites() => DrException.Of(

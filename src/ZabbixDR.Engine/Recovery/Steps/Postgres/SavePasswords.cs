@@ -37,7 +37,7 @@ internal sealed record SavePasswords : NodeStep
             Node = node.Name,
             What = "Save the password hashes of the database roles",
             Why = "Zabbix and Patroni log in with the current passwords. The recovered database has older ones.",
-            Commands = [$"(on {primary.Name}) {ask}", $"(write) {FileOf(run)}"],
+            Commands = [$"(on {primary.Name}) {ask.Shown}", $"(write) {FileOf(run)}"],
             Preparatory = true,
             Idempotent = true,
             Proof = $"{FileOf(run)} exists.",

@@ -62,8 +62,10 @@ internal static class AuditedTransactions
     {
         var unlogged = transactions.Where(one => one is { Audit: [], Housekeeping: PgHousekeeping.None })
             .Select(one => (one.Xid, Table: one.Changes.Select(ConfigurationOf).OfType<string>().FirstOrDefault()))
-            .Where(one => one.Table is not null).Select(one => $"{one.Xid} ({one.Table})").Reverse().ToList();
-        var seen = unlogged.Count == 0 ? "" : $" Left out, at least: {NameList.Of(unlogged, most: 5)}.";
+            .Where(one => one.Table is not null).Select(one => $"{one.Xid} in {one.Table}").Reverse().ToList();
+        var seen = unlogged.Count == 0
+            ? ""
+            : $" At least these transactions have no entry: {NameList.Of(unlogged, most: 5)}.";
         return isWhole && unlogged.Count == 0
             ? null
             : "Changes without an entry in Zabbix's audit log need a search without -Name and -User, such as "

@@ -206,7 +206,7 @@ public sealed class ZabbixTransactionTests
     }
 
     [Theory]
-    [InlineData("hostmacro:1", true, "-All. Left out, at least: 7 (hostmacro).")]
+    [InlineData("hostmacro:1", true, "-All. At least these transactions have no entry: 7 in hostmacro.")]
     [InlineData("history:-9 triggers:0 item_rtdata:0 profiles:-1", true, null)]
     [InlineData("history:-9", false, "-All.")]
     public void A_search_by_user_says_what_it_may_have_missed(string changes, bool isWhole, string? end) =>
