@@ -28,11 +28,11 @@ switch (args)
 if (args is ["--help"] or ["-h"])
 {
     Console.WriteLine("""
-        Measures the figures of docs/reference/benchmarks.md. Run as root. snapshot, snapshot-status and info need the lab's
-        root tree (ZabbixDR.Lab up, once), and import needs no lab. readiness, report, first-command, configuration,
-        recovery, distance, history, undo, undo-hosts, search, failover, site, cluster and ssh need a lab that is up:
-        default, or the one that ZABBIXDR_LAB names. history, undo, undo-hosts, search, failover, site and
-        cluster reset it.
+        Measures the figures of docs/reference/benchmarks.md. Run as root. import, edit and quick need no lab.
+        snapshot, snapshot-status and info need the lab's root tree (ZabbixDR.Lab up, once). readiness, report,
+        first-command, configuration, recovery, distance, history, undo, undo-hosts, undo-values, search, failover,
+        site, cluster and ssh need a lab that is up: default, or the one that ZABBIXDR_LAB names. history, search,
+        failover, site, cluster and those of undo reset it. undo-values needs the generation reference.
 
           --only A[,B]     those only; all by default
           --rounds N       how many pairs of runs; 5 by default, and one before that is thrown away
@@ -40,6 +40,7 @@ if (args is ["--help"] or ["-h"])
           --rows N         history: how many values are carried, and a tenth of them; 10000000 by default
           --history N      undo: how many MB of history the database gets; 5000 by default
           --module PATH    undo: the ZabbixDR.psd1 of another build to compare with
+          --checkout PATH  edit: another checkout to compare with, after dotnet restore
           --wal N          search: how many MB of WAL are searched, and a tenth of them; 2000 by default
           --xfs            recovery: the data is moved to XFS first, which has reflinks
         """);
@@ -75,6 +76,8 @@ foreach (var (name, run) in new (string, Func<int, Task<bool>>)[]
     ("cluster", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new EverythingLost(lab))),
     ("info", InfoBenchmark.RunAsync),
     ("ssh", NodeBenchmark.RunAsync),
+    ("edit", rounds => ContributorBenchmark.EditAsync(rounds, Option("--checkout"))),
+    ("quick", ContributorBenchmark.QuickAsync),
 })
 {
     if (only is null || only.Contains(name, StringComparer.OrdinalIgnoreCase))

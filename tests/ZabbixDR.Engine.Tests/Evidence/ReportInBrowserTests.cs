@@ -7,6 +7,7 @@ using ZabbixDR.Engine.Tests.Nodes;
 namespace ZabbixDR.Engine.Tests.Evidence;
 
 /// <summary>The report in headless Chromium, in frames as wide as a phone, a sheet of paper and a desktop.</summary>
+[Trait("Category", "Slow")]
 public sealed class ReportInBrowserTests : IDisposable
 {
     private const string Hostile =

@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Nodes.Processes;
 
 namespace ZabbixDR.Engine.Tests.Nodes;
 
+[Trait("Category", "Slow")]
 public sealed class LifelineTests
 {
     // Keeps the input open for three seconds.

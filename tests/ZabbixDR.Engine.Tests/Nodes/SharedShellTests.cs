@@ -6,6 +6,7 @@ using ZabbixDR.Engine.Nodes.Secrets;
 namespace ZabbixDR.Engine.Tests.Nodes;
 
 /// <summary>Observing commands share one channel, and behave as they do alone.</summary>
+[Trait("Category", "Slow")]
 public sealed class SharedShellTests : IAsyncLifetime, IAsyncDisposable
 {
     private readonly BreakingTransport _transport = new(breaks: 0);

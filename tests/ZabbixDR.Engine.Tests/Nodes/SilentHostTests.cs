@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Tests.Nodes;
 
+[Trait("Category", "Slow")]
 public sealed class SilentHostTests
 {
     // Linux drops the SYN packets for a listener whose queue is full.

@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Tests.Observation;
 
+[Trait("Category", "Slow")]
 public sealed class LastingLagTests
 {
     private static readonly SampleDeployment s_behind = new() { Lag = 10 << 20 };

@@ -9,6 +9,7 @@ using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
 namespace ZabbixDR.Engine.Tests.Observation;
 
 /// <summary>What is true of the rules in each of many states. A seed makes the same state on each run.</summary>
+[Trait("Category", "Slow")]
 public sealed class RulePropertyTests
 {
     private static readonly int s_seeds = Repeats.Of(regular: 100, extended: 1_000);

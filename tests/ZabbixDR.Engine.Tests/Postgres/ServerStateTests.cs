@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Tests.Recovery.Simulation;
 namespace ZabbixDR.Engine.Tests.Postgres;
 
 /// <summary>What a recovery may conclude from what a server says, and from what keeps it from being asked.</summary>
+[Trait("Category", "Slow")]
 public sealed class ServerStateTests
 {
     private readonly SimulatedDeployment _world = new(0);

@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Runs.Journals;
 namespace ZabbixDR.Engine.Tests.Runs;
 
 /// <summary>The first step starts a service, and the second one needs it.</summary>
+[Trait("Category", "Slow")]
 public sealed class IncompleteStepTests
 {
     private const string Earlier = "Earlier in this run, on node-1: haproxy.service does not run.";

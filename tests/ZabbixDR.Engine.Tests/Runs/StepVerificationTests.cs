@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Tests.Recovery.Simulation;
 namespace ZabbixDR.Engine.Tests.Runs;
 
 /// <summary>The node of a step that is not idempotent stalls when its work has ended.</summary>
+[Trait("Category", "Slow")]
 public sealed class StepVerificationTests
 {
     [Theory]

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Tests.Nodes;
 namespace ZabbixDR.Engine.Tests.Scripts;
 
 /// <summary>ShellCheck sees the engine's shell scripts that are C# strings. .ci/run gives it the files.</summary>
+[Trait("Category", "Slow")]
 public sealed class InlineScriptTests
 {
     // A directive in the script would change its text, which plans and Patroni's configuration store.

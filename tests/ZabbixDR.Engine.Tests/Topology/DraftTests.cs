@@ -7,6 +7,7 @@ using ZabbixDR.Engine.Topology;
 namespace ZabbixDR.Engine.Tests.Topology;
 
 /// <summary>What is written for a person is what the reader reads.</summary>
+[Trait("Category", "Slow")]
 public sealed class DraftTests
 {
     private const string File = "/etc/zdr/zabbixdr.yaml";

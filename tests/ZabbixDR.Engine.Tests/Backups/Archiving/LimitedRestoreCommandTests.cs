@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Backups.Archiving;
 namespace ZabbixDR.Engine.Tests.Backups.Archiving;
 
 /// <summary>Runs the command in a shell, as PostgreSQL does, with a program that stands for pgBackRest.</summary>
+[Trait("Category", "Slow")]
 public sealed class LimitedRestoreCommandTests : IDisposable
 {
     // Repository 1 fails after the time limit, and 2 has the file A only.

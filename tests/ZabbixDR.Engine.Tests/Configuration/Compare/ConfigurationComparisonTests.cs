@@ -1,6 +1,7 @@
 namespace ZabbixDR.Engine.Tests.Configuration.Compare;
 
 /// <summary>Comparisons of real files of this machine.</summary>
+[Trait("Category", "Slow")]
 public sealed class ConfigurationComparisonTests
 {
     [RootFact]

@@ -7,6 +7,7 @@ using ZabbixDR.Engine.Tests.Recovery.Simulation;
 namespace ZabbixDR.Engine.Tests.Configuration.Store;
 
 /// <summary>From which archive a node is restored, and which archives stay for that.</summary>
+[Trait("Category", "Slow")]
 public sealed class ArchiveChoiceTests
 {
     [RootFact]

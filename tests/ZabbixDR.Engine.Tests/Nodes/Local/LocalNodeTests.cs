@@ -8,6 +8,7 @@ using ZabbixDR.Engine.Nodes.Secrets;
 
 namespace ZabbixDR.Engine.Tests.Nodes.Local;
 
+[Trait("Category", "Slow")]
 public sealed class LocalNodeTests : IAsyncDisposable
 {
     // Far below what the programs here would run for, and far above what a loaded machine takes to end them.
@@ -173,9 +174,9 @@ public sealed class LocalNodeTests : IAsyncDisposable
     public async Task The_tail_of_the_messages_is_kept_and_no_more()
     {
         var result = await _node.RunAsync(
-            Shell("yes careful | head -c 300000 >&2; printf END >&2"), CancellationToken.None);
+            Shell("yes careful | head -c 300000 >&2; echo END >&2"), CancellationToken.None);
 
-        Assert.EndsWith("END", result.Error, StringComparison.Ordinal);
+        Assert.EndsWith("END\n", result.Error, StringComparison.Ordinal);
         Assert.InRange(result.Error.Length, 60_000, 64 * 1024);
     }
 

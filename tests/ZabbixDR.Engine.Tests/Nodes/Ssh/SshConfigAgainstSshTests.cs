@@ -7,6 +7,7 @@ namespace ZabbixDR.Engine.Tests.Nodes.Ssh;
 /// <summary>
 /// The reader of ssh_config(5) and the way that it leads to, beside what OpenSSH itself makes of the same files.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class SshConfigAgainstSshTests : IDisposable
 {
     private static int Files => Repeats.Of(regular: 80, extended: 200);

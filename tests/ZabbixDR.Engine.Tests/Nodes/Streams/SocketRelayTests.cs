@@ -7,6 +7,7 @@ using ZabbixDR.Engine.Nodes.Streams;
 
 namespace ZabbixDR.Engine.Tests.Nodes.Streams;
 
+[Trait("Category", "Slow")]
 public sealed class SocketRelayTests
 {
     [ProgramFact("python3", "python3")]

@@ -7,6 +7,7 @@ using ZabbixDR.Engine.PgBackRest.Wal;
 namespace ZabbixDR.Engine.Tests.PgBackRest.Wal;
 
 /// <summary>The command that looks into a WAL segment, with a pgbackrest that hands out a recorded one.</summary>
+[Trait("Category", "Slow")]
 public sealed partial class WalAnswerTests : IDisposable
 {
     // The recorded segment has nothing behind this but zeros.

@@ -12,6 +12,7 @@ using static ZabbixDR.Engine.Tests.Recovery.SamplePlanning;
 
 namespace ZabbixDR.Engine.Tests.Recovery.EtcdRestore;
 
+[Trait("Category", "Slow")]
 public sealed class EtcdRestorePlanTests
 {
     private const string Swap = "FreezePatroni VerifyPrimaryUnchanged StopUnit SwapMember StartUnit WaitForEtcd "

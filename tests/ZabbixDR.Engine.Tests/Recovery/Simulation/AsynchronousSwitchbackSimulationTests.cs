@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Recovery.Switchback;
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 /// <summary>Invoke-DrSwitchback moves the service of a cluster without synchronous mode from site A to B.</summary>
+[Trait("Category", "Slow")]
 public sealed class AsynchronousSwitchbackSimulationTests : PlanSimulation
 {
     private const string Settings = """{"synchronous_mode_strict":true}""";

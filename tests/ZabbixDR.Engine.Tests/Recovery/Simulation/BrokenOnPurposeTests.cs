@@ -1,6 +1,7 @@
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 /// <summary>The engine is broken on purpose: the simulation must see it.</summary>
+[Trait("Category", "Slow")]
 public sealed class BrokenOnPurposeTests
 {
     // A fault that shows in none of so many is one that the thousand may miss too.

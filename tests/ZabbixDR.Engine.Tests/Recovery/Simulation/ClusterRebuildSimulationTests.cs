@@ -8,6 +8,7 @@ using ZabbixDR.Engine.Runs.Fences;
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 /// <summary>Restore-DrCluster rebuilds the whole deployment on new hosts, from the repository.</summary>
+[Trait("Category", "Slow")]
 public sealed class ClusterRebuildSimulationTests : PlanSimulation
 {
     [Fact]

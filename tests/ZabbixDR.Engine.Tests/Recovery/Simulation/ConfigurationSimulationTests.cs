@@ -4,6 +4,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// A restore of configuration files, and its way back, on a simulated node: the process dies anywhere, and the run is
 /// resumed.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class ConfigurationSimulationTests
 {
     private const string Replaced = "/etc/default/etcd";

@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Runs.Fences;
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 /// <summary>A run is interrupted after some steps, services die, and the run is resumed.</summary>
+[Trait("Category", "Slow")]
 public sealed class DeadServiceSimulationTests
 {
     private const string Patroni = SimulatedPatroni.Unit;

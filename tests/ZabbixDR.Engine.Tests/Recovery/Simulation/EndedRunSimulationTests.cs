@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Runs.Journals;
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 /// <summary>A run that was abandoned or overtaken never changes anything again.</summary>
+[Trait("Category", "Slow")]
 public sealed class EndedRunSimulationTests
 {
     private const string SecondRecovery = "Restore-PgPointInTime -Node pg-b -Fenced pg-a";

@@ -4,6 +4,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// A restore that dies anywhere, while the servers' nodes are started anew and Patroni moves the lead: it never
 /// makes a second primary.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class EtcdRestorePrimarySimulationTests
 {
     private const int Seeds = 100;

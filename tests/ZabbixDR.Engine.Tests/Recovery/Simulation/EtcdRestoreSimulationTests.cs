@@ -4,6 +4,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// The etcd restore's own steps, lock, fence and journals on simulated nodes: the process dies anywhere,
 /// and the run is resumed.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class EtcdRestoreSimulationTests
 {
     // Seeded: a failure names the seed, which shows it again.

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Recovery.ForeignTimeline;
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 /// <summary>Remove-PgForeignTimeline removes timeline 2, while the cluster is on timeline 1.</summary>
+[Trait("Category", "Slow")]
 public sealed class ForeignTimelineSimulationTests : PlanSimulation
 {
     private const string History = "00000002.history";

@@ -3,6 +3,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// <summary>
 /// A fresh etcd for Patroni, on simulated nodes: the process dies anywhere, and the run is resumed or gone back from.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class FreshSimulationTests
 {
     private const int Seeds = 32;

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 /// <summary>Restore-PgPointInTime -KeepHistory stops Zabbix, recovers, and carries the history over.</summary>
+[Trait("Category", "Slow")]
 public sealed class KeepHistorySimulationTests : PlanSimulation
 {
     [Theory]

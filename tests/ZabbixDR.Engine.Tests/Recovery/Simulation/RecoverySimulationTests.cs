@@ -3,6 +3,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// <summary>
 /// A point-in-time recovery, and its way back, on simulated nodes: the process dies anywhere, and the run is resumed.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class RecoverySimulationTests
 {
     private const int Seeds = 32;

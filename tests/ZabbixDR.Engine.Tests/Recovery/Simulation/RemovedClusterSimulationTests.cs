@@ -1,6 +1,7 @@
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 /// <summary>A point-in-time recovery after patronictl remove has deleted the configuration in etcd.</summary>
+[Trait("Category", "Slow")]
 public sealed class RemovedClusterSimulationTests
 {
     [Theory]

@@ -4,6 +4,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// The repair of etcd's quorum, and its way back, on simulated nodes: the process dies anywhere,
 /// and the run is resumed.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class RepairSimulationTests
 {
     private const int Seeds = 32;

@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Nodes.Shells;
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 /// <summary>A command costs a distant management host one round trip, and a second one if it has an input.</summary>
+[Trait("Category", "Slow")]
 public sealed class RoundTripTests
 {
     [Fact]

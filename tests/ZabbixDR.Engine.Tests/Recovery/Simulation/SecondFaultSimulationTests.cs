@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Runs.Plans;
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 /// <summary>A second fault meets a recovery in one of its phases, and the operator types only the advice.</summary>
+[Trait("Category", "Slow")]
 public sealed class SecondFaultSimulationTests
 {
     private const string Run = "one";

@@ -3,6 +3,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// <summary>
 /// The failover to the site that is left, on simulated nodes: the process dies anywhere, and the run is resumed.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class SiteLossSimulationTests
 {
     [Fact]

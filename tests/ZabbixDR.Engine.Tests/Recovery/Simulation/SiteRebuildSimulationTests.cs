@@ -6,6 +6,7 @@ using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 /// <summary>Restore-DrSite rebuilds site B on new hosts, while site A serves.</summary>
+[Trait("Category", "Slow")]
 public sealed class SiteRebuildSimulationTests : PlanSimulation
 {
     private static readonly string[] s_lost = ["etcd-2", "pg-b", "zbx-2"];

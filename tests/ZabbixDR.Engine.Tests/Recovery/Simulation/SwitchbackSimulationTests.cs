@@ -6,6 +6,7 @@ using ZabbixDR.Engine.Runs.Locks;
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 /// <summary>Invoke-DrSwitchback moves the primary and the active Zabbix server from site A to site B.</summary>
+[Trait("Category", "Slow")]
 public sealed class SwitchbackSimulationTests : PlanSimulation
 {
     [Fact]

@@ -5,6 +5,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// <summary>
 /// The way back from a restore, on simulated nodes: the restore dies anywhere or ends, the way back dies anywhere too.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class UndoSimulationTests
 {
     private const int Seeds = 32;

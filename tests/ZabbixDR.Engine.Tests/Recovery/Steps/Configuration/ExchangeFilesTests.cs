@@ -10,6 +10,7 @@ using ZabbixDR.Engine.Tests.Nodes;
 namespace ZabbixDR.Engine.Tests.Recovery.Steps.Configuration;
 
 /// <summary>The commands that exchange files, on real files of this machine.</summary>
+[Trait("Category", "Slow")]
 public sealed class ExchangeFilesTests
 {
     private const string Run = "20260314-024512-abcd";

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Steps.Hosts;
 
+[Trait("Category", "Slow")]
 public sealed class RebuiltLayoutTests
 {
     private const string Wipe = "find . -mindepth 1 -delete";
