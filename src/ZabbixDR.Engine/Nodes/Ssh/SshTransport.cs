@@ -113,7 +113,7 @@ internal sealed class SshTransport : INodeTransport
         for (var (index, attempt) = (_current, 1); ; attempt++)
         {
             var line = own ?? _commands[index];
-            var client = await line.ConnectedAsync(cancellation).ConfigureAwait(false);
+            var client = await ConnectAsync(line, cancellation).ConfigureAwait(false);
             if (own is null)
             {
                 (_current, _lastForCommands) = (index, client);
@@ -230,6 +230,20 @@ internal sealed class SshTransport : INodeTransport
             _ = AbandonAsync(line, client, starting);
             throw;
         }
+    }
+
+    // After a loss of power, the kernel repeats its last packet at growing intervals, and sends nothing else. A host
+    // that is back would pass for silent until the next one. So only a new connection may tell.
+    private async Task<SshClient> ConnectAsync(ReconnectingSshClient line, CancellationToken cancellation)
+    {
+        var client = await line.ConnectedAsync(cancellation).ConfigureAwait(false);
+        if (!IsSilent(line.FirstHopOf(client)))
+        {
+            return client;
+        }
+
+        await line.LeaveAsync(client, cancellation).ConfigureAwait(false);
+        return await line.ConnectedAsync(cancellation).ConfigureAwait(false);
     }
 
     private bool IsSilent(SshClient client) =>
