@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 
 namespace ZabbixDR.Engine.Lab.Tests.Nodes;
 
@@ -20,5 +21,28 @@ public sealed class HardenedLoginTests(EngineLabFixture fixture)
             nodes.Get(Host).RunAsync(command with { User = "postgres" }, default));
 
         Assert.All(results, result => Assert.Equal(["0022", "1"], result.Lines));
+    }
+
+    [Fact]
+    public async Task A_node_that_hides_its_processes_is_refused_until_the_login_user_may_see_them()
+    {
+        await using var nodes = fixture.NewNodes();
+        try
+        {
+            await RemountAsync("hidepid=2");
+            var hidden = await NodeProbe.LookAsync(nodes.Get(Host), default);
+            await RemountAsync("hidepid=2,gid=$(id -g zabbixdr)");
+
+            Assert.Equal(NodeState.Refused, hidden.State);
+            Assert.Contains("hidepid", hidden.Reason, StringComparison.Ordinal);
+            Assert.Equal(NodeState.Reachable, (await NodeProbe.LookAsync(nodes.Get(Host), default)).State);
+        }
+        finally
+        {
+            await RemountAsync("hidepid=0,gid=0");
+        }
+
+        Task RemountAsync(string options) =>
+            fixture.Lab.ExecCheckedAsync(Host, "sh", "-c", $"mount -o remount,{options} /proc");
     }
 }

@@ -9,13 +9,17 @@ public static class NodeProbe
     // One command, so that a slow network is crossed only once. In a container, /proc/uptime is that of the host. The
     // age of process 1 is the node's own uptime.
     private const string Script =
-        "uname -n; read -r up _ </proc/uptime; read -r first </proc/1/stat; "
+        "uname -n; read -r up _ </proc/uptime; read -r first </proc/1/stat || first=hidden; "
         + "echo \"$up\"; echo \"${first##*) }\"; exec cat /etc/os-release";
 
     // proc_pid_stat(5): starttime is field 22, in clock ticks (100 a second for programs). The script removes the first
     // two fields.
     private const int StartTimeField = 22 - 3;
     private const double TicksPerSecond = 100;
+
+    // A running service would look as if it had ended.
+    private const string HiddenProcesses = "/proc hides the processes of other users from the login user (hidepid). "
+        + "Name one of its groups in the mount option gid of /proc.";
 
     /// <summary>
     /// Probes the node. A node that cannot be reached or refuses the login is an answer, not an exception.
@@ -27,6 +31,11 @@ public static class NodeProbe
         {
             var command = new ObservingCommand("sh", "-c", Script);
             var lines = (await node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines;
+            if (lines[2] == "hidden")
+            {
+                return Describe(node.Definition, NodeState.Refused, HiddenProcesses, clock.Elapsed);
+            }
+
             var firstStart = Number(lines[2].Split(' ')[StartTimeField]) / TicksPerSecond;
             return Describe(node.Definition, NodeState.Reachable, null, clock.Elapsed) with
             {
