@@ -14,5 +14,6 @@ for pattern; do
         if [ -e "$file" ] || [ -L "$file" ]; then set -- "$@" "$file"; fi
     done
 done
+# A directory service gives ids that are too large for .NET's reader.
 [ $# = 0 ] || exec tar --create --file=- --blocking-factor=1 --absolute-names --no-recursion --dereference \
-    --hard-dereference --numeric-owner -- "$@"
+    --hard-dereference --numeric-owner --owner=0 --group=0 --mtime=@0 -- "$@"

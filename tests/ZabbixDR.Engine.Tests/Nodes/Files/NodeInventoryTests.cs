@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Tests.Nodes.Files;
@@ -40,9 +41,19 @@ public sealed class NodeInventoryTests : IDisposable
         Assert.Equal((false, null), await AskAsync(name));
     }
 
+    [RootFact]
+    public async Task An_owner_with_a_large_id_does_not_matter()
+    {
+        await using var node = LocalNode.Here();
+        var write = new ChangingCommand("install", "-o", "3000000000", "/dev/null", $"{_folder}/one.json");
+        await node.RunAsync(write, default);
+
+        Assert.Equal((true, ""), await AskAsync("one.json"));
+    }
+
     private async Task<(bool, string?)> AskAsync(string name)
     {
-        await using var node = LocalNode.Over(new BreakingTransport(breaks: 0));
+        await using var node = LocalNode.Here();
         var inventory = await NodeInventory.ReadAsync(node, [$"{_folder}/*.json", $"{_folder}/absent/lock"], default);
         return (inventory.TryGetText($"{_folder}/{name}", out var text), text);
     }
