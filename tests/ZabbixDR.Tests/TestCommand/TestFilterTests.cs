@@ -6,7 +6,7 @@ namespace ZabbixDR.Tests.TestCommand;
 public sealed class TestFilterTests
 {
     private const string Source = "namespace Suite.Checks;\npublic sealed class AgeTests\n{\n"
-        + "    [Fact]\n    public async Task An_old_set_fails() => await Snapshot();\n}";
+        + "    [Fact]\n    internal async Task An_old_set_fails() => await Snapshot();\n}";
 
     [Theory]
     [InlineData("AgeTests", true)]

@@ -30,7 +30,9 @@ internal static partial class TestFilter
     [GeneratedRegex(@"\[\w*(Fact|Theory|Property)\b|class \w+Tests\b")]
     private static partial Regex HasTests();
 
-    [GeneratedRegex(@"^ *(namespace (?<name>[\w.]+)|public [\w ]*class (?<name>\w+)|public [^(=]*?(?<name>\w+)\()",
+    [GeneratedRegex(
+        @"^ *namespace (?<name>[\w.]+)|\bclass (?<name>\w+)"
+            + @"|^ *(public|internal|protected|private) (?![\w ]*class )[^(=]*?(?<name>\w+)(<\w+>)?\(",
         RegexOptions.Multiline)]
     private static partial Regex Declared();
 
