@@ -47,10 +47,10 @@ BeforeDiscovery {
 
     function Get-Message([object] $Check) {
         if ($Check.Status -eq 'Skipped') { return $Check.Finding }
-        $missed = $repeated::MissedNode($Check.Node, $Check.Finding)
+        $missed = $repeated.MissedNode($Check.Node, $Check.Finding)
         $cause = $causes | Where-Object { $_.Node -eq $missed -and $_.Id -ne $Check.Id }
         if ($cause -and $Check.Status -eq 'Error' -and -not $Check.IsAccepted) {
-            return "Error: $missed is unreachable. See $($cause.Id)."
+            return "Error: there is no SSH login on $missed. See $($cause.Id)."
         }
         $lines = @("$($Check.Status): $($Check.Finding)")
         if ($Check.IsAccepted) {
@@ -91,8 +91,8 @@ BeforeDiscovery {
         }
 
         # An unreachable node explains many failures, so it comes first. The rest has the order in which to fix it.
-        $repeated = [ZabbixDR.Pipeline.Output.RepeatedFindings]
-        $causes = @($summary.Findings | Where-Object { $repeated::IsUnreachable($_.Node, $_.Finding) } |
+        $repeated = [ZabbixDR.Pipeline.Output.RepeatedFindings]::new()
+        $causes = @($summary.Findings | Where-Object { $repeated.Note($_.Id, $_.Node, $_.Finding) } |
             Group-Object Node | ForEach-Object { $_.Group[0] })
         $order = @($causes; $summary.Findings; $checks).ForEach{ "$($_.Id) $($_.Node)" }
         $tests = $checks | Group-Object { "$($_.Id) $($_.Node)" } | Sort-Object { $order.IndexOf($_.Name) } |

@@ -122,9 +122,41 @@ public sealed class ScreenTests
     }
 
     [Theory]
+    [InlineData("Connecting to b port 22", "Asking Patroni on b failed: No route to host", true)]
+    [InlineData("Connecting to b port 22", "Asking Patroni on b failed: Connection refused", false)]
+    [InlineData("Verifying the host key", "Trying: Verifying the host key on b failed: no", true)]
+    [InlineData("Connecting to port 2380 of a", "Connecting to port 8008 of a on b failed: closed", false)]
+    [InlineData("Logging in as dr with id_rsa", "Trying: Logging in as dr with id_rsa on b failed: no", true)]
+    [InlineData("Logging in as dr with id_rsa", "Asking Patroni on b failed: No route to host", false)]
+    public void Only_what_a_failed_SSH_login_explains_refers_to_it(string tried, string later, bool refers)
+    {
+        using var session = ModuleSession.Open();
+
+        var lines = Show(session, $$"""
+            [ZabbixDR.DrCheck]@{ Status = 'Error'; Id = 'x'; Node = 'b'; Finding = '{{tried}} on b failed: no' }
+            [ZabbixDR.DrCheck]@{ Status = 'Error'; Id = 'y'; Node = 'b'; Finding = '{{later}}' }
+            """, null);
+
+        Assert.EndsWith(refers ? "see above" : later, lines.Last(line => line.Length > 0), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Nodes_with_the_same_reason_have_it_once()
+    {
+        using var session = ModuleSession.Open();
+
+        var lines = Show(session, """
+            1..2 | ForEach-Object { [ZabbixDR.DrNode]@{ Name = "n$_"; Address = "10.$_"; Reason = "n$_ at 10.$_" } }
+            """, null);
+
+        Assert.Matches(@" n1 at 10\.1\n.* as on n1\n", string.Join('\n', lines));
+    }
+
+    [Theory]
     [InlineData("x a full", "x b full", "as on a")]
     [InlineData("x a a_is_full", "x b b_is_full", "as on a")]
     [InlineData("x a full", "y a full", "as x")]
+    [InlineData("x a full,x a ok", "x b full", "full")]
     [InlineData("x a full", "x b empty", "empty")]
     [InlineData("x a full,x a slow", "x b slow", "slow")]
     public void A_repeated_finding_refers_to_its_first_row_if_that_is_clear(string earlier, string row, string shown)
@@ -134,7 +166,8 @@ public sealed class ScreenTests
         var lines = Show(session, $$"""
             '{{earlier}},{{row}}' -split ',' | ForEach-Object {
                 $id, $node, $finding = $_ -split ' ' -replace '_', ' '
-                [ZabbixDR.DrCheck]@{ Status = 'Warn'; Id = $id; Node = $node; Finding = $finding }
+                $status = $finding -eq 'ok' ? 'Pass' : 'Warn'
+                [ZabbixDR.DrCheck]@{ Status = $status; Id = $id; Node = $node; Finding = $finding }
             }
             """, null);
 

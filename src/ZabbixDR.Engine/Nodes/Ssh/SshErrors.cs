@@ -210,7 +210,8 @@ internal static class SshErrors
             UserCertificate.FilesOf(target).FirstOrDefault() is { } certificate
                 ? $"See with ssh-keygen -Lf {ShellQuoting.Quote([certificate])} whether it is still valid, and has "
                   + $"the principal {target.User}. The host must trust its CA, or have the key in authorized_keys."
-                : $"Check that the public key is in {target.User}'s authorized_keys there{password}.",
+                : $"Check that the public key is in {target.User}'s authorized_keys there{password}. "
+                  + "The topology file names user and key in access.user and access.identityFile.",
             cause);
     }
 

@@ -83,7 +83,7 @@ public static class SocketRelay
         }
 
         Task<Stream> ByAsync(params string[] relay) =>
-            ConnectAsync(node, $"{host} port {port}", null, cancellation, [.. relay, host, $"{port}", .. limit]);
+            ConnectAsync(node, $"port {port} of {host}", null, cancellation, [.. relay, host, $"{port}", .. limit]);
     }
 
     private static async Task<Stream> ConnectAsync(

@@ -9,17 +9,30 @@ namespace ZabbixDR.Pipeline.Output;
 public sealed partial class RepeatedFindings
 {
     private readonly Dictionary<string, (string Id, string Node)> _first = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, string> _firstIdOfUnreachable = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (string Id, bool IsSilent)> _withoutSsh = new(StringComparer.Ordinal);
 
-    /// <summary>Whether a finding says that no SSH connection to its node could be made.</summary>
-    public static bool IsUnreachable(string node, string finding) =>
-        NoConnection().Matches(finding) is [var only] && only.Groups["node"].Value == node;
+    /// <summary>Notes a finding. Returns whether it says why there is no SSH login on its node.</summary>
+    public bool Note(string id, string node, string finding)
+    {
+        if (SshFailure(node, finding) is not { } failure)
+        {
+            return false;
+        }
 
-    /// <summary>The node whose silence is the only cause of a finding; null if it has another cause.</summary>
-    public static string? MissedNode(string node, string finding) =>
-        IsUnreachable(node, finding) || finding == "the node cannot be reached"
-            ? node
-            : NotTried().Matches(finding).FirstOrDefault()?.Groups["node"].Value;
+        _withoutSsh.TryAdd(node, (id, failure.Groups["silent"].Success));
+        return true;
+    }
+
+    /// <summary>The noted node that is the only cause of a finding; null if it has another cause.</summary>
+    public string? MissedNode(string node, string finding)
+    {
+        // A service that is silent on a host that answers is a finding of its own.
+        var isOwn = _withoutSsh.TryGetValue(node, out var noted)
+            && (SshFailure(node, finding) is not null || finding == "the node cannot be reached"
+                || (noted.IsSilent && NoConnection().Match(finding).Groups["node"].Value == node));
+        var missed = isOwn ? node : NotTried().Match(finding).Groups["node"].Value;
+        return _withoutSsh.ContainsKey(missed) ? missed : null;
+    }
 
     /// <summary>A text with &lt;node&gt; in the place of the node's name.</summary>
     public static string WithoutNode(string node, string text) => string.IsNullOrEmpty(node)
@@ -28,17 +41,19 @@ public sealed partial class RepeatedFindings
 
     internal string Shorten(string status, string id, string node, string finding, string text)
     {
-        if (IsUnreachable(node, finding))
+        // A script may poll a check. A reference must not point to a finding that a later row has replaced.
+        if (status is nameof(CheckStatus.Pass) or nameof(CheckStatus.Skipped))
         {
-            _firstIdOfUnreachable.TryAdd(node, id);
+            _first.Where(one => one.Value == (id, node)).ToList().ForEach(one => _first.Remove(one.Key));
+            return text;
         }
 
         // A script may print the same checks again, hours later. Their first row is then whole again.
-        if (status == nameof(CheckStatus.Error) && MissedNode(node, finding) is { } missed
-            && _firstIdOfUnreachable.TryGetValue(missed, out var firstId))
+        var isFirst = Note(id, node, finding) && _withoutSsh[node].Id == id;
+        if (!isFirst && status == nameof(CheckStatus.Error) && MissedNode(node, finding) is { } missed)
         {
-            var reference = missed == node ? "unreachable: see above" : $"{missed} is unreachable";
-            return firstId == id && missed == node ? text : reference;
+            var state = _withoutSsh[missed].IsSilent ? "unreachable" : "no login";
+            return missed == node ? $"{state}: see above" : $"{missed}: {state}";
         }
 
         var key = $"{status} {WithoutNode(node, text)}";
@@ -54,7 +69,15 @@ public sealed partial class RepeatedFindings
         };
     }
 
-    [GeneratedRegex(@"Connecting to \S+ port \d+ (through .+? )?on (?<node>\S+) failed: ")]
+    private static Match? SshFailure(string node, string finding) =>
+        OfSsh().Matches(finding) is [var only] && only.Groups["node"].Value == node ? only : null;
+
+    [GeneratedRegex(
+        @"((?<silent>Connecting to \S+ port \d+)|Logging in as|Verifying the host key) "
+            + @".*?\bon (?<node>\S+) failed: ")]
+    private static partial Regex OfSsh();
+
+    [GeneratedRegex(@"\bon (?<node>\S+) failed: (No route to host|no connection within)")]
     private static partial Regex NoConnection();
 
     [GeneratedRegex(@"could not be tried: (?<node>\S+) does not answer\z")]

@@ -44,12 +44,20 @@ public static partial class ScreenText
     /// <summary>The text of a check's row, or a reference if an earlier row has the same cause.</summary>
     public static string Once(PSObject check, string text)
     {
-        var (findings, status) = (Interlocked.Exchange(ref s_findings, null), Of(nameof(DrCheck.Status)));
-        return findings is null || status is "Pass" or "Skipped" || Of(nameof(DrCheck.IsAccepted)) == bool.TrueString
+        var findings = Interlocked.Exchange(ref s_findings, null);
+        return findings is null || Of("IsAccepted") == bool.TrueString
             ? text
-            : findings.Shorten(status, Of("Id"), Of("Node"), Of("Finding"), text);
+            : findings.Shorten(Of("Status"), Of("Id"), Of("Node"), Of("Finding"), text);
 
         string Of(string name) => $"{check.Properties[name]?.Value}";
+    }
+
+    /// <summary>Why a node is not reachable, or a reference if an earlier row has the same reason.</summary>
+    public static string Once(string node, string address, string reason)
+    {
+        var general = RepeatedFindings.WithoutNode(address, reason);
+        var shown = Interlocked.Exchange(ref s_findings, null)?.Shorten("", "", node, "", general);
+        return shown is null || shown == general ? reason : shown;
     }
 
     /// <summary>The text before a result that begins or follows a table; null for any other.</summary>

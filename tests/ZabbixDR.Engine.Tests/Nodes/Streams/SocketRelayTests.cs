@@ -43,7 +43,11 @@ public sealed class SocketRelayTests
         listener.Stop();
         using var reader = new StreamReader(relay, leaveOpen: true);
         Assert.Equal("a\0b", await reader.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(1)));
-        Assert.Equal(SocketRelay.RefusedId, (await Assert.ThrowsAsync<DrException>(connect)).Id);
+        var closed = await Assert.ThrowsAsync<DrException>(connect);
+        Assert.Equal(SocketRelay.RefusedId, closed.Id);
+
+        // The views take SSH's words, "Connecting to HOST port N", for an unreachable node.
+        Assert.StartsWith($"Connecting to port {port} of 127.0.0.1 ", closed.Finding, StringComparison.Ordinal);
     }
 
     [ProgramFact("python3", "python3")]
