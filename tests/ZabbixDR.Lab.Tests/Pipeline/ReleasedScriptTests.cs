@@ -25,6 +25,7 @@ public sealed class ReleasedScriptTests(LabFixture fixture) : IAsyncLifetime
 
         Assert.Equal(DrRunStatus.Succeeded, ((DrRun)results[0].BaseObject).Status);
         Assert.Contains("keep the fence", $"{results[1]}", StringComparison.Ordinal);
+        Assert.DoesNotContain("earlier version", $"{results[1]}", StringComparison.Ordinal);
         Assert.Equal("f", await Lab.QueryAsync("pg-siteA", "zabbix", "SELECT pg_is_in_recovery()"));
     }
 

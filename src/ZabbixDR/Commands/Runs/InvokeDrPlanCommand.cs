@@ -59,8 +59,8 @@ public sealed class InvokeDrPlanCommand : RunCmdlet
         var plan = await PlanControl.CheckAsync(Deployment, saved, cancellation);
         if (plan.ModuleVersion != saved.ModuleVersion)
         {
-            WriteWarning(
-                "An earlier version of the module made this plan. Its facts are still true. "
+            // A warning would end a script that stops at warnings, and that has run this plan before the upgrade.
+            Say("An earlier version of the module made this plan. Its facts are still true. "
                 + "This version does the same recovery with its own steps, which -WhatIf shows.");
         }
 

@@ -207,7 +207,7 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
         await _api.CreateAsync("usermacro", $$"""{"hostid":"{{host}}","macro":"{$OWNER}","value":"anna"}""");
         await QueryAsync($"DELETE FROM {Lab.Plan.Generation.ZabbixSchema}.auditlog");
         var change = Assert.Single(Find("-Table hostmacro -All -ArchiveWal"));
-        var search = $"Find-PgRecoveryTarget '{_after}' -Name {_prefix} -All -WarningAction Stop";
+        var search = $"Find-PgRecoveryTarget '{_after}' -Name {_prefix} -All";
         Assert.Empty(fixture.Session.Run($"{search} -InformationVariable global:said").Require().Output);
         Assert.Matches("without an entry", string.Concat(fixture.Session.Run("$said").Output));
 
