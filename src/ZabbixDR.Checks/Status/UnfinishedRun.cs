@@ -86,6 +86,7 @@ internal static class UnfinishedRun
 
         var full = state.Nodes.FirstOrDefault(node => NodeDisks.FindFull(state, node.Name) is not null)?.Name;
         var isInVain = options.KeepsFailing && full is null && missing is [];
+        var failure = options.WasStopped ? null : options.LastFailure;
         var resume = isInVain ? null : options.Resume;
         var off = string.Join(", ", resume is null && options.Undo is not null ? options.MissingForUndo : missing);
         return scenario with
@@ -93,7 +94,8 @@ internal static class UnfinishedRun
             Cause = Causes.Join(
                 options.Obstacle is { } why ? $"the run cannot be resumed: {why}" : null,
                 full is null ? null : Causes.OfDisk(state, full),
-                options.Obstacle is null ? options.LastFailure?.Detail : null),
+                options is { Obstacle: null, WasStopped: true } ? "it was stopped by the user" : null,
+                options.Obstacle is null ? failure?.Detail : null),
             Loses = (resume, options.Undo) switch
             {
                 (not null, _) => PlanSummary.OfRest(run, found.Loss?.Text).Loses,
@@ -105,7 +107,7 @@ internal static class UnfinishedRun
                 off is "" ? null : $"Switch {off} on again and ask again, or make sure that it stays off.",
                 full is null ? null : Causes.RemedyOf(FaultKind.DiskFull, full),
                 isInVain ? "The same step would fail again. End the run, unless you have corrected the cause." : null,
-                resume is not null && off is "" && options.LastFailure is not null ? "Correct the cause." : null,
+                resume is not null && off is "" && failure is not null ? "Correct the cause." : null,
                 resume is not null && found.Loss is { ExceedsConsent: true } ? "Accept the larger loss." : null),
             Next = resume ?? options.Undo ?? options.Abandon,
             Note = Sentences(

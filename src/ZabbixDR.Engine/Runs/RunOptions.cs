@@ -89,6 +89,9 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
     /// <summary>The last failure of a step that is still to do; null if there is none.</summary>
     public JournalLine? LastFailure => Failures.LastOrDefault();
 
+    /// <summary>Whether that failure is only a Ctrl+C.</summary>
+    public bool WasStopped => LastFailure is { } last && ErrorOf(last) == nameof(RunErrors.StepStopped);
+
     /// <summary>The recovery that avoids what the run has failed at; null if none is known.</summary>
     public NewAttempt? Instead => NewAttempt.In(LastFailure);
 

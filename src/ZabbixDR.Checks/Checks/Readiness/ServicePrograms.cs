@@ -52,7 +52,8 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
         var (node, name, service) = (one.Node, one.Service, one.Fact.Value!);
         if (service.Programs.FirstOrDefault(program => program.ExitCode != 0) is { } broken)
         {
-            var finding = $"{name} cannot start again: its program {broken.Path} is missing or broken ({broken.Text})";
+            var effect = broken == service.Programs[0] ? "cannot start again" : "is incomplete";
+            var finding = $"{name} {effect}: its program {broken.Path} is missing or broken ({broken.Text})";
             var remedy = $"Install {name} on {node} again.";
 
             // Patroni promotes with PostgreSQL's programs. The other services only have to keep running.
