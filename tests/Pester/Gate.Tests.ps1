@@ -50,15 +50,15 @@ readiness:
 }
 
 Describe 'The readiness gate' {
-    It 'has one test for each check and node' {
+    It 'has one test for each check and node, with the findings first' {
         $runs.Mixed.Result | Should -Be Failed
         $runs.Mixed.Tests | Should -Be @(
-            'Skipped backup.age: The newest backup is recent'
             'Failed configuration.age: The newest configuration archive is recent and complete'
-            'Skipped configuration.current: The newest configuration archive has the current files of the services'
             'Inconclusive configuration.protection: Configuration archives are encrypted and protected against changes'
-            'Passed node.clock on here-1: The clock of the node is right'
+            'Skipped backup.age: The newest backup is recent'
+            'Skipped configuration.current: The newest configuration archive has the current files of the services'
             'Skipped node.room on here-1: The file systems of the node have free space'
+            'Passed node.clock on here-1: The clock of the node is right'
         )
     }
 

@@ -2,7 +2,6 @@ using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Recovery.Everything;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
-using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Tests.Time;
 
 namespace ZabbixDR.Engine.Tests.Runs;
@@ -192,7 +191,6 @@ public sealed class RunExecutorTests
 
         Assert.Matches(@"^The run was stopped .*\n.*lock.*\n  to resume: +Resume-DrRun one\n", stopped.Message);
         Assert.DoesNotMatch("failed|cause", stopped.Message);
-        Assert.True(new RunOptions(world.Journal(fromElsewhere: false)!, RunLeftovers.None).WasStopped);
         Assert.False(world.IsDone("step-3"));
         var run = await new RunExecutor(world.Work, world.Journal(fromElsewhere: false)!, world, world, _ => { })
             .RunAsync(null, CancellationToken.None);

@@ -7,25 +7,30 @@ public sealed class ReleasedScriptTests(LabFixture fixture) : IAsyncLifetime
 {
     private static readonly string s_release = Repository.In("tests/Released/1.0.0");
 
+    // A plan runs only once, so its journal must not stay on this machine.
+    private readonly string _state = Directory.CreateTempSubdirectory("zabbixdr-released-").FullName;
+
     private TwoSiteLab Lab => fixture.Lab;
 
     public Task InitializeAsync() => Lab.WaitHealthyAsync();
 
-    public Task DisposeAsync() => Lab.ResetAsync();
+    public Task DisposeAsync()
+    {
+        Directory.Delete(_state, recursive: true);
+        return Lab.ResetAsync();
+    }
 
-    [Fact]
+    [PowerShellFact]
     public async Task A_saved_failover_runs_and_its_tasks_reach_a_warning_variable()
     {
-        using var session = ModuleSession.Open(Lab.TopologyFile);
         await Lab.KillAsync("B");
 
-        var results = session.Run(
-            "param($plan) Invoke-DrPlan $plan -Confirm:$false -WarningVariable tasks; \"$tasks\"",
-            $"{s_release}/plans/Failover.json").Require().Output;
+        var log = await RunAsync(
+            $"$run = Invoke-DrPlan '{s_release}/plans/Failover.json' -Confirm:$false -WarningVariable tasks "
+            + "3>$null 6>$null; \"$($run.Status): $tasks\"");
 
-        Assert.Equal(DrRunStatus.Succeeded, ((DrRun)results[0].BaseObject).Status);
-        Assert.Contains("keep the fence", $"{results[1]}", StringComparison.Ordinal);
-        Assert.DoesNotContain("earlier version", $"{results[1]}", StringComparison.Ordinal);
+        Assert.Matches("(?s)Succeeded: .*keep the fence", log);
+        Assert.DoesNotContain("earlier version", log, StringComparison.Ordinal);
         Assert.Equal("f", await Lab.QueryAsync("pg-siteA", "zabbix", "SELECT pg_is_in_recovery()"));
     }
 
@@ -38,11 +43,11 @@ public sealed class ReleasedScriptTests(LabFixture fixture) : IAsyncLifetime
         try
         {
             DemoTopology.Write(Lab);
-            await RunAsync("prepare.ps1");
-            Assert.Contains("Verdict : READY", await RunAsync("first-backup.ps1"), StringComparison.Ordinal);
+            await RunExampleAsync("prepare.ps1");
+            Assert.Contains("Verdict : READY", await RunExampleAsync("first-backup.ps1"), StringComparison.Ordinal);
             var rows = await Lab.QueryAsync(primary, "zabbix", $"{Count}; DROP TABLE {Demo.Table}");
 
-            await RunAsync("restore-table.ps1");
+            await RunExampleAsync("restore-table.ps1");
 
             Assert.Equal(rows, await Lab.QueryAsync(primary, "zabbix", Count));
         }
@@ -53,14 +58,17 @@ public sealed class ReleasedScriptTests(LabFixture fixture) : IAsyncLifetime
         }
     }
 
+    private Task<string> RunExampleAsync(string name) => RunAsync($"& '{s_release}/examples/{name}'");
+
     private async Task<string> RunAsync(string script)
     {
         var text = $"$PSStyle.OutputRendering = 'PlainText'; Import-Module '{ModuleSession.Manifest}'; "
-            + $"Connect-DrDeployment ./zabbixdr.yaml; & '{s_release}/examples/{script}'";
+            + $"Connect-DrDeployment ./zabbixdr.yaml; {script}";
         var outcome = await new ExternalCommand(PowerShellFactAttribute.Program!.FullName, "-NoProfile", "-c", text)
         {
             Limit = TimeSpan.FromMinutes(10),
             WorkingDirectory = Lab.OperatorFolder,
+            Variables = new Dictionary<string, string> { ["XDG_STATE_HOME"] = _state },
         }.RunAsync();
         Assert.True(outcome.Succeeded, outcome.Output + outcome.Error);
         return outcome.Output;
