@@ -136,7 +136,7 @@ public static class RestoreHost
         };
         var rollback = source.Options.IsValuesOnly
             ? "none: added values stay"
-            : "automatic if it fails. After a success, delete them in Zabbix";
+            : "a failure before the commit changes nothing. Afterwards, you can delete them in Zabbix";
         var details = deletions.Select(entry => $"{entry.Time:u} {entry.User} deleted {entry.Name}");
         return new(headline, "Bring them back?")
         {
