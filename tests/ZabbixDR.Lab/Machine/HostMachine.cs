@@ -182,8 +182,13 @@ internal sealed class HostMachine(LabFolder folder, LabNetwork network, LabHost 
             .Where(job => job is [.., "running"]).ToList() is [[_, "etcd.service", ..]];
     }
 
-    /// <summary>Its process 1, by this machine's count.</summary>
-    private int? FindInit() =>
+    /// <summary>
+    /// Its process 1, by this machine's count. At boot it moves twice, to the cgroups payload and init.scope. A search
+    /// reads one cgroup after another, so each move can hide it from one search.
+    /// </summary>
+    private int? FindInit() => SearchForInit() ?? SearchForInit() ?? SearchForInit();
+
+    private int? SearchForInit() =>
         _cgroup.Processes().Cast<int?>().FirstOrDefault(process => IdsOf(process!.Value) is [_, .., "1"]);
 
     private IEnumerable<int> SshProcesses() =>
