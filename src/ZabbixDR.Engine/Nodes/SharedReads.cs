@@ -10,6 +10,7 @@ internal sealed class SharedReads : IAsyncDisposable
 {
     private static readonly AsyncLocal<SharedReads?> s_current = new();
     private readonly ConcurrentDictionary<object, Lazy<Task<object>>> _reads = new();
+    private readonly ConcurrentDictionary<object, Lazy<object>> _values = new();
     private readonly ConcurrentDictionary<object, SemaphoreSlim> _turns = new();
     private readonly CancellationTokenSource _end = new();
 
@@ -23,9 +24,8 @@ internal sealed class SharedReads : IAsyncDisposable
 
     /// <summary>The same for what this machine works out without waiting.</summary>
     public static T Read<T>(object key, Func<T> read)
-        where T : notnull => Current is { } look
-        ? look.OnceAsync(key, _ => Task.FromResult(read()), default).GetAwaiter().GetResult()
-        : read();
+        where T : notnull =>
+        Current is { } look ? (T)look._values.GetOrAdd(key, _ => new(() => read())).Value : read();
 
     /// <summary>Starts work outside of any look, for an answer that must be newer than what was just read.</summary>
     public static T Anew<T>(Func<T> start) => StartIn(null, start);
