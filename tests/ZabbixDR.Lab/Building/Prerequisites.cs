@@ -31,7 +31,10 @@ internal static class Prerequisites
     private static readonly string[] UnpackedPackages = ["debootstrap", "systemd-container", "libsystemd-shared"];
 
     private static readonly string[] OlderPackages =
-        ["postgresql-15", "pgbackrest", "etcd-server", "zabbix-server-pgsql", "libicu72", "libldap-2.5-0"];
+    [
+        "postgresql-15", "pgbackrest", "etcd-server", "zabbix-server-pgsql",
+        "libicu72", "libldap-2.5-0", "libevent-2.1-7",
+    ];
 
     // A host's systemd and its services hold about five; the kernel's 128 are enough for three labs, and a systemd that
     // gets none ends without a word. The setting stays until the next boot: another lab may live by it.
