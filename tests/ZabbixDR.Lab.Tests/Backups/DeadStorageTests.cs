@@ -67,7 +67,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
         await ConnectAsync(AtSiteA());
         await TypeAsync("Enable-PgWalArchiving");
         await UntilAsync("(Test-DrReadiness cluster.restore-command).Status", "Pass");
-        Assert.Contains("Pass", await TypeAsync(Survival), StringComparison.Ordinal);
+        Assert.Matches("(?s)Warn.*pg-siteB becomes the primary.*backups are out of reach", await TypeAsync(Survival));
         await using var rows = await ConfirmedRows.BeginAsync(Lab, TimeSpan.FromSeconds(0.5));
         Assert.True(await rows.GrowsAsync(Patience));
 
