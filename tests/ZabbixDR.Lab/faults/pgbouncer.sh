@@ -50,9 +50,13 @@ configuration_invalid_cause() {
     keep $SETTINGS
     sed -i 's/^pool_mode = .*/pool_mode = sometimes/' $SETTINGS
 }
+# As on a busy host, journald reads the messages only when the process is gone, and so cannot tell their unit.
 configuration_invalid_activate() {
-    restart pgbouncer
-    await_log 'cannot load config'
+    systemctl stop pgbouncer
+    signal_main systemd-journald STOP
+    systemctl start pgbouncer || true
+    signal_main systemd-journald CONT
+    await journalctl -q -t pgbouncer --since "$(<"$STATE/since")" --grep 'cannot load config'
 }
 configuration_invalid_undo() { restore $SETTINGS; }
 

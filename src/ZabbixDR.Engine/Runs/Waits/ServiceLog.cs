@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Sudo;
+using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Runs.Waits.Logs;
 using ZabbixDR.Engine.Topology;
@@ -107,6 +108,11 @@ internal sealed partial record ServiceLog(string Unit)
         INode node, TimeSpan within, bool isRestarting, CancellationToken cancellation)
     {
         var (journal, files) = await ReadAsync(node, within, RecentLines, cancellation).ConfigureAwait(false);
+        if (journal.Exists(MainProcessExit().IsMatch))
+        {
+            journal = await ReadWithLastProcessAsync(node, within, cancellation).ConfigureAwait(false) ?? journal;
+        }
+
         return ErrorIn(journal, files, within, isRestarting);
     }
 
@@ -142,16 +148,40 @@ internal sealed partial record ServiceLog(string Unit)
         return journal.Concat(files.Split('\n')).Where(line => line.Contains(text, StringComparison.Ordinal));
     }
 
+    // journald looks up the unit of a message's sender only when it reads the message. If a process logs to the
+    // journal's socket and exits at once, as PgBouncer does, its messages can lack the unit. They have its process id.
+    private async Task<List<string>?> ReadWithLastProcessAsync(INode node, TimeSpan within, CancellationToken stop)
+    {
+        var unit = await UnitProperties.ReadAsync(node, Unit, "Id,ExecMainPID", stop).ConfigureAwait(false);
+        var (id, process) = (unit["Id"], unit["ExecMainPID"]);
+        if (process is "" or "0")
+        {
+            return null;
+        }
+
+        var read = Journal(
+            within, RecentLines, $"_SYSTEMD_UNIT={id}", "+", "_PID=1", $"UNIT={id}", "+", $"_PID={process}");
+        return [.. (await node.RunAsync(read, stop).ConfigureAwait(false)).Lines];
+    }
+
+    private static ObservingCommand Journal(TimeSpan within, string lines, params string[] matches) => new(
+        "journalctl",
+        [
+            "--no-pager", "-qa", "--no-hostname", "--output=short-iso", $"--since=-{Minutes(within)}min", "-n", lines,
+            .. matches,
+        ])
+    {
+        User = RunAs.Root,
+    };
+
+    private static string Minutes(TimeSpan time) =>
+        Math.Ceiling(time.TotalMinutes).ToString(CultureInfo.InvariantCulture);
+
     private async Task<(List<string> Journal, string Files)> ReadAsync(
         INode node, TimeSpan within, string lines, CancellationToken cancellation)
     {
-        var minutes = Math.Ceiling(within.TotalMinutes).ToString(CultureInfo.InvariantCulture);
-        var journal = new ObservingCommand(
-            "journalctl", "--no-pager", "-qa", "--no-hostname", "--output=short-iso", $"--since=-{minutes}min", "-n",
-            lines, "-u", Unit)
-        {
-            User = RunAs.Root,
-        };
+        var minutes = Minutes(within);
+        var journal = Journal(within, lines, "-u", Unit);
         var files = new ObservingCommand("sh", "-c", s_script, "zabbixdr", minutes, lines, DataDirectory, File ?? "")
         {
             User = Owner,
@@ -194,4 +224,7 @@ internal sealed partial record ServiceLog(string Unit)
 
     [GeneratedRegex(@"^\S+ systemd\[1\]: (Starting|Started|Stopping) ")]
     private static partial Regex StartOrStop();
+
+    [GeneratedRegex(@"^\S+ systemd\[1\]: \S+ Main process exited")]
+    private static partial Regex MainProcessExit();
 }
