@@ -76,8 +76,8 @@ public sealed class DisturbedRecoveryTests(LabFixture fixture) : PointInTimeGrou
         Assert.True(stopping < TimeSpan.FromSeconds(10), $"Ctrl+C was answered after {stopping}");
         var told = Assert.Single(
             Fixture.Session.Shown, line => line.Contains("Resume-DrRun", StringComparison.Ordinal));
-        Assert.Contains("Or undo the run with: Undo-DrRun", told, StringComparison.Ordinal);
-        Assert.Contains("stopped and fenced: patroni.service", told, StringComparison.Ordinal);
+        Assert.Contains("to roll back: Undo-DrRun", told, StringComparison.Ordinal);
+        Assert.Contains("patroni.service is stopped and fenced", told, StringComparison.Ordinal);
         AnotherOperator();
         var second = Fixture.Session.Run($"Restore-PgPointInTime -Latest -Node {Leader} -Confirm:$false").SingleError;
         Assert.Equal("LockHeld", second.FullyQualifiedErrorId.Split(',')[0]);
