@@ -23,4 +23,24 @@ public sealed class RestoreCommandTests
             Assert.Equal(expected, shell.ExitCode);
         }
     }
+
+    // 82 is pgBackRest's timeout, and 50 a lock that another process holds.
+    [Theory]
+    [InlineData(82, 0, 0)]
+    [InlineData(50, 0, 0)]
+    [InlineData(82, 1, 1)]
+    [InlineData(82, 49, 126)]
+    [InlineData(0, 49, 0)]
+    [InlineData(1, 49, 1)]
+    public async Task Only_a_failed_asynchronous_call_is_repeated_synchronously(int first, int second, int expected)
+    {
+        var command = new RestoreCommands(new("zabbix", "postgres", null)).FetchAhead(1, "/d", "/f");
+        var programs = $"pgbackrest() {{ case $* in *--no-archive-async*) return {second}; esac; return {first}; }}; "
+            + "env() { pgbackrest \"$@\"; }";
+
+        using var shell = Process.Start("sh", ["-c", $"{programs}; {command}"]);
+        await shell.WaitForExitAsync();
+
+        Assert.Equal(expected, shell.ExitCode);
+    }
 }

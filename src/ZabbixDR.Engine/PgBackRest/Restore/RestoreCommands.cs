@@ -12,6 +12,10 @@ internal sealed class RestoreCommands(PgBackRestCommands commands)
     // The configuration of a repository host names the servers, and pgBackRest would refuse to restore there.
     private const string OnThisHost = "--reset-pg1-host";
 
+    // PostgreSQL takes each exit code up to 125 for the end of the archive, and promotes (RestoreArchivedFile in
+    // xlogarchive.c). Of pgBackRest's codes, only 1 means that.
+    private const string StopOnFailure = " || exit $(($? == 1 ? 1 : 126))";
+
     private static readonly string[] s_exclusive = ["--target-exclusive"];
     private static readonly string[] s_promote = ["--target-action=promote"];
 
@@ -137,19 +141,26 @@ internal sealed class RestoreCommands(PgBackRestCommands commands)
     /// The restore_command of a server that recovers while the service is down. With archive-async, it prefetches into
     /// a spool in the server's folder. As an argument, the spool would be refused without archive-async.
     /// </summary>
-    public string FetchAhead(int repository, string dataDirectory, string folder) => AsRestoreCommand(
-    [
-        "env", $"PGBACKREST_SPOOL_PATH={folder}/spool", "PGBACKREST_ARCHIVE_GET_QUEUE_MAX=256MB",
-        PgBackRestCommands.Program, .. commands.Config, $"--stanza={commands.Stanza}",
-        .. PgBackRestCommands.Repository(repository), $"--pg1-path={dataDirectory}",
-        .. ScratchOptions($"{folder}/lock"), "--log-level-console=off", "--log-level-stderr=warn", "archive-get",
-    ]);
+    public string FetchAhead(int repository, string dataDirectory, string folder)
+    {
+        string[] ahead =
+        [
+            "env", $"PGBACKREST_SPOOL_PATH={folder}/spool", "PGBACKREST_ARCHIVE_GET_QUEUE_MAX=256MB",
+            PgBackRestCommands.Program, .. commands.Config, $"--stanza={commands.Stanza}",
+            .. PgBackRestCommands.Repository(repository), $"--pg1-path={dataDirectory}", "--archive-timeout=10",
+            .. ScratchOptions($"{folder}/lock"), "--log-level-console=off", "--log-level-stderr=warn", "archive-get",
+        ];
 
-    // PostgreSQL takes each exit code up to 125 for the end of the archive, and promotes (RestoreArchivedFile in
-    // xlogarchive.c). Of pgBackRest's codes, only 1 means that.
-    private static string AsRestoreCommand(IEnumerable<string> command) =>
-        $"{ShellQuoting.Quote([.. command]).Replace("%", "%%", StringComparison.Ordinal)} %f \"%p\""
-        + " || exit $(($? == 1 ? 1 : 126))";
+        // Two asynchronous processes can race for pgBackRest's lock (cmdArchiveGet in get.c). Nobody then fetches the
+        // segment of the loser, and the call times out on a sound archive. So a failure is tried again synchronously.
+        var again = ForSegment(FetchWords(repository, dataDirectory, $"{folder}/lock"));
+        return $"{ForSegment(ahead)} || {{ [ $? != 1 ] && {again}; }}{StopOnFailure}";
+    }
+
+    private static string AsRestoreCommand(IEnumerable<string> command) => ForSegment(command) + StopOnFailure;
+
+    private static string ForSegment(IEnumerable<string> command) =>
+        $"{ShellQuoting.Quote([.. command]).Replace("%", "%%", StringComparison.Ordinal)} %f \"%p\"";
 
     private static int? Beyond(PgBackRestBackup set, int timeline) => timeline == set.Timeline ? null : timeline;
 
@@ -175,6 +186,6 @@ internal sealed class RestoreCommands(PgBackRestCommands commands)
     private static string TimelineName(int? timeline) => timeline?.ToString(CultureInfo.InvariantCulture) ?? "current";
 
     // pgBackRest puts the value between single quotes into postgresql.auto.conf as it is (restoreRecoveryConf).
-    private static string AsSetting(string value) => value.Replace("\\", "\\\\", StringComparison.Ordinal)
+    public static string AsSetting(string value) => value.Replace("\\", "\\\\", StringComparison.Ordinal)
         .Replace("'", "''", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal);
 }
