@@ -1,8 +1,10 @@
 using ZabbixDR.Engine.Etcd.Config;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Repository;
+using ZabbixDR.Engine.PgBackRest.Restore;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.EtcdQuorum;
 using ZabbixDR.Engine.Topology;
@@ -107,6 +109,7 @@ internal sealed record RunbookValues(RunbookFacts Facts)
             : null,
         "psql" => Topology.Postgres is { } postgres ? As(postgres.User, new Psql(postgres).ByHand) : null,
         "pgbackrest" => Topology.PgBackRest is { } settings ? PgBackRest(settings, host) : null,
+        "archive-get" => Topology.PgBackRest is { } settings ? [ArchiveGet(settings)] : null,
         _ => host.Etcd is { } etcd ? OfMember(name, etcd) : null,
     };
 
@@ -141,12 +144,17 @@ internal sealed record RunbookValues(RunbookFacts Facts)
     private static string? DataDirectory(RunbookHost host) =>
         host.Patroni?.DataDirectory?.TrimEnd('/') ?? host.Paths?.PostgresDataDirectory;
 
-    private string[]? PgBackRest(PgBackRestSettings settings, RunbookHost host)
+    private string[]? PgBackRest(PgBackRestSettings settings, RunbookHost host) =>
+        As(host.Is(NodeRole.Postgres) ? Topology.Postgres?.User : settings.HostUser, WithStanza(settings));
+
+    private static string[] WithStanza(PgBackRestSettings settings)
     {
         string[] file = settings.ConfigFile is null ? [] : [$"--config={settings.ConfigFile}"];
-        var user = host.Is(NodeRole.Postgres) ? Topology.Postgres?.User : settings.HostUser;
-        return As(user, ["pgbackrest", .. file, $"--stanza={settings.Stanza}"]);
+        return ["pgbackrest", .. file, $"--stanza={settings.Stanza}"];
     }
+
+    private static string ArchiveGet(PgBackRestSettings settings) => RestoreCommands.AsSetting(
+        ShellQuoting.Quote([.. WithStanza(settings), "archive-get"]).Replace("%", "%%", StringComparison.Ordinal));
 
     private static string[]? As(string? user, params string?[] command) =>
         Known(["runuser", "-u", user, "--", .. command]);
