@@ -55,6 +55,21 @@ public sealed class SecondFaultSimulationTests
     public async Task What_an_abandoned_run_has_half_done_is_done_again(string recovery, string step, string next) =>
         Assert.Null(await AbandonAsync(recovery, step, $"PS> {next}"));
 
+    [Fact]
+    public async Task A_host_that_is_lost_while_its_firewall_starts_is_reported_as_unreachable()
+    {
+        var world = SimulatedOperator.CreateWorld(0);
+        var user = new SimulatedOperator(world);
+        var plan = await PrepareAsync(world, "cluster");
+        world.Node("pg-b").IsLostAtNewLogin = true;
+
+        var failure = await user.StartAsync(plan);
+
+        Assert.Contains("nothing answers", failure?.Message, StringComparison.Ordinal);
+        await user.FollowAdviceAsync();
+        Assert.True(SimulatedSettings.AreInEffect(world.Node("pg-b")));
+    }
+
     private static async Task<string?> AbandonAsync(string recovery, string step, string typed = "")
     {
         var world = SimulatedOperator.CreateWorld(0);

@@ -34,6 +34,9 @@ internal sealed class SimulatedNode(DrTopologyNode definition, SimulatedDeployme
     /// <summary>Whether the restored firewall refuses new connections of the management host.</summary>
     public bool FirewallLocksOut { get; set; }
 
+    /// <summary>Whether it loses its power just before the login that tests a restored firewall.</summary>
+    public bool IsLostAtNewLogin { get; set; }
+
     public bool IsOff { get; private set; }
 
     /// <summary>Whether the file system of its data is full. That of the journals is another one.</summary>

@@ -22,6 +22,13 @@ internal static class SimulatedSettings
     /// <summary>A new connection. Behind a firewall that refuses it, it succeeds only after the rollback.</summary>
     public static void Connect(SimulatedNode node)
     {
+        if (node.IsLostAtNewLogin)
+        {
+            node.IsLostAtNewLogin = false;
+            node.PowerOff();
+            throw node.Silence;
+        }
+
         if (node.FirewallLocksOut && node.Units.GetValueOrDefault(Firewall) is { IsActive: true } firewall)
         {
             firewall.IsActive = !node.Files.Has(Rollback);

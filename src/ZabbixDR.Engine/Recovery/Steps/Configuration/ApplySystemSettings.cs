@@ -15,7 +15,9 @@ internal sealed record ApplySystemSettings : NodeStep
 {
     private const string Keep = "keep";
     private static readonly string s_script = NodeScript.Read("apply-settings.sh");
-    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
+
+    // The rollback begins after 60 s, and systemd gives a unit 90 s to stop. A host that stays silent longer is lost.
+    private static readonly Poll s_untilRolledBack = Poll.UpTo(TimeSpan.FromSeconds(1)).For(TimeSpan.FromMinutes(3));
     private string? _failure;
 
     public required string Run { get; init; }
@@ -108,6 +110,8 @@ internal sealed record ApplySystemSettings : NodeStep
     // A firewall usually spares the open connection, and refuses only the next one. So only a new one proves access.
     private async Task<string?> ApplyWithRollbackAsync(SystemSetting setting, CancellationToken cancellation)
     {
+        // A host that is silent before the change has no rollback to wait for.
+        await Seen.RunAsync(new ObservingCommand("true"), cancellation).ConfigureAwait(false);
         string? failure;
         try
         {
@@ -119,10 +123,15 @@ internal sealed record ApplySystemSettings : NodeStep
         }
 
         var login = new ObservingCommand("true") { Use = ChannelUse.NewConnection };
-        await Poll.UpTo(s_pause).UntilAsync(
+        var (_, refusal) = await s_untilRolledBack.UntilAsync(
             () => DrException.TryAsync(() => Seen.RunAsync(login, cancellation)),
             attempt => !IsCutOff(attempt.Failure),
             cancellation).ConfigureAwait(false);
+        if (IsCutOff(refusal))
+        {
+            throw refusal!;
+        }
+
         if (await RunScriptAsync(Keep, [], cancellation).ConfigureAwait(false) is not null)
         {
             return "rolled back, because this machine could not log in any more. Correct the restored files before "
