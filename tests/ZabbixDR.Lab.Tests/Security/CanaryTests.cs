@@ -86,7 +86,10 @@ public sealed class CanaryTests(LabFixture fixture) : IAsyncLifetime, IDisposabl
         var secret = _canaries.Add(Planted);
         await using var watch = new ArgumentWatch(_canaries.Secrets);
 
-        await fixture.Lab.ExecCheckedAsync(Node, "sh", "-c", "sleep 0.5; exit 0", secret);
+        // On a busy machine, a round of the watch can take seconds. The process must live through a whole one.
+        const string Hold = "{ while [ -e /run/let-out ]; do sleep 0.2; done; } </dev/null >/dev/null 2>&1 &";
+        await fixture.Lab.ExecCheckedAsync(Node, "sh", "-c", $": >/run/let-out; {Hold}", secret);
+        await watch.WholeRoundAsync();
         await fixture.Lab.ExecCheckedAsync(Node, ["logger"], input: $"let out: {secret}\n");
         await fixture.Lab.ExecCheckedAsync(
             Node, ["tee", "/var/tmp/let-out", "/run/let-out"], input: $"let out: {secret}\n");

@@ -27,6 +27,15 @@ internal sealed class ArgumentWatch : IAsyncDisposable
     /// <summary>How often all processes were looked at.</summary>
     public int Rounds { get; private set; }
 
+    /// <summary>Waits for the end of a round that has not begun yet.</summary>
+    public async Task WholeRoundAsync()
+    {
+        for (var wanted = Rounds + 2; Rounds < wanted && !_watching.IsCompleted;)
+        {
+            await Task.Delay(s_interval);
+        }
+    }
+
     /// <summary>Ends, and tells which secrets stood in which process's arguments.</summary>
     public async Task<IReadOnlyCollection<string>> EndAsync()
     {
