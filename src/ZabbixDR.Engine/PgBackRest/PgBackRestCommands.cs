@@ -158,10 +158,20 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     /// <summary>Archives the histories of the timelines again, for a repository that is younger.</summary>
     public ChangingCommand PushHistories(string dataDirectory, TimeSpan timeLimit)
     {
+        // PostgreSQL's archiver may push the same file at this moment. Both write the same temporary file, and the
+        // slower one cannot rename it. So that failure is tried again.
         const string Script =
             """
             data=$1; shift
-            for file in "$data"/pg_wal/*.history; do [ ! -e "$file" ] || "$@" "$file" || exit; done
+            for file in "$data"/pg_wal/*.history; do
+                [ -e "$file" ] || continue
+                said=$("$@" "$file" 2>&1) && continue
+                code=$?
+                case $said in
+                    *.pgbackrest.tmp*) "$@" "$file" || exit ;;
+                    *) printf '%s\n' "$said" >&2; exit "$code" ;;
+                esac
+            done
             """;
         string[] push =
             [Program, .. Config, $"--stanza={Stanza}", .. Quiet, "--no-archive-async", "archive-push"];
