@@ -248,7 +248,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
         // A server that cannot be asked is not one that is down: here sudo refuses, and there nothing listens at
         // the port that is asked.
         var leader = await Lab.LeaderAsync();
-        await Lab.ExecCheckedAsync(leader, "sh", "-c", $"echo 'zabbixdr ALL=(postgres) !/usr/bin/python3' >{NoRelay}");
+        await Lab.ExecCheckedAsync(leader, ["tee", NoRelay], input: "zabbixdr ALL=(postgres) !/bin/sh *python3*\n");
         AssertUnknown("BecomeRefused", Lab.TopologyFile);
         await Lab.ExecCheckedAsync(leader, "rm", NoRelay);
         AssertUnknown("ServerHidden", _fixture.TopologyWith($"port: {Lab.Plan.Generation.PostgresPort}", "port: 5439"));

@@ -139,7 +139,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
         await LeftNothingAsync();
 
         // Without an answer, the run stops at the question.
-        Assert.Contains("Or undo the run with: Undo-DrRun", await AnswerAsync(invoke, "Y"), StringComparison.Ordinal);
+        Assert.Contains("to roll back: Undo-DrRun", await AnswerAsync(invoke, "Y"), StringComparison.Ordinal);
         var resumed = await AnswerAsync("Get-DrRun | Where-Object CanUndo | Resume-DrRun", "Y", "N");
         Assert.Contains(Undone, resumed, StringComparison.Ordinal);
         await LeftNothingAsync();
