@@ -156,9 +156,17 @@ public sealed partial class RecoveredDataTests(LabFixture fixture, ITestOutputHe
         var version = await ZabbixAsync("SELECT mandatory FROM dbversion");
 
         var before = await TypeAsync(halves[0]);
+        var begun = DateTimeOffset.UtcNow;
         await ZabbixAsync("UPDATE dbversion SET mandatory = mandatory + 1000000; ALTER TABLE hosts ADD upgraded int");
-        var after = await TypeAsync(halves[1]);
+        var patch = await ZabbixAsync("SELECT xmin FROM dbversion");
 
+        // The page has two ways back, and only one can be taken. The one without a restore point is only planned.
+        var search = Block().Matches(halves[1]).Single(one => one.Value.Contains("$patches", StringComparison.Ordinal));
+        var planned = search.Groups["commands"].Value.TrimEnd().Replace("6h", $"'{begun:O}'", StringComparison.Ordinal);
+        var found = Fixture.Session.Run($"{planned} -WhatIf").Require().As<PgWalTransaction>();
+        var after = await TypeAsync(halves[1].Replace(search.Value, "", StringComparison.Ordinal));
+
+        Assert.Equal(patch, $"{Assert.Single(found).Xid}");
         Assert.True(Assert.Single(before.OfType<PgRecoveryTarget>()).IsReachable);
         var result = Assert.Single(after.OfType<PgPointInTimeRestore>());
         Assert.Equal("at restore point \"before-upgrade\"", result.Stop.Split(',')[0]);
