@@ -4,7 +4,8 @@ namespace ZabbixDR.Lab.Tests;
 [Collection(LabTestGroup.Name)]
 public sealed class SwitchbackTests(LabFixture fixture)
 {
-    private static readonly TimeSpan s_mostGap = TimeSpan.FromSeconds(5);
+    // A switchover must not wait for the leader key to expire. This is the shortest ttl that Patroni accepts.
+    private static readonly TimeSpan s_mostGap = TimeSpan.FromSeconds(20);
 
     [Fact]
     [Trait("Category", "Campaign")]
