@@ -66,8 +66,9 @@ public sealed class SecondFaultSimulationTests
         var failure = await user.StartAsync(plan);
 
         Assert.Contains("nothing answers", failure?.Message, StringComparison.Ordinal);
+        world.Node("pg-b").PowerOn();
         await user.FollowAdviceAsync();
-        Assert.True(SimulatedSettings.AreInEffect(world.Node("pg-b")));
+        Assert.True(SimulatedSettings.AreInEffect(world.Node("pg-b")), string.Join('\n', user.Transcript));
     }
 
     private static async Task<string?> AbandonAsync(string recovery, string step, string typed = "")
