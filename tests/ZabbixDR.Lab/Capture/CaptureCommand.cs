@@ -46,7 +46,18 @@ internal static class CaptureCommand
                 ?? await Lifecycle.UpAsync(new LabPlan(name, Generation.Default, "A"), phases, cancellation);
             var scenes = new Scenes(lab, Path.GetFullPath(module ?? Repository.StagedModule), phases, cancellation);
             await scenes.PrepareAsync();
-            foreach (var (_, play) in Scenes.Parts.Where(one => parts.Contains(one.Key))) await play(scenes);
+            foreach (var (part, play) in Scenes.Parts.Where(one => parts.Contains(one.Key)))
+            {
+                await play(scenes);
+
+                // This part's full backup expires the oldest WAL. Each later search would warn that the archive begins
+                // too late, so the other parts start from the saved state.
+                if (part == "start" && parts.Length > 1)
+                {
+                    await lab.ResetAsync(cancellation);
+                    await scenes.PrepareAsync();
+                }
+            }
         }
         finally
         {
