@@ -47,7 +47,7 @@ BeforeDiscovery {
 
     function Get-Message([object] $Check) {
         if ($Check.Status -eq 'Skipped') { return $Check.Finding }
-        $missed = $repeated.MissedNode($Check.Node, $Check.Finding)
+        $missed = $repeated.MissedNode($Check.Cause, $Check.CauseNode)
         $cause = $causes | Where-Object { $_.Node -eq $missed -and $_.Id -ne $Check.Id }
         if ($cause -and $Check.Status -eq 'Error' -and -not $Check.IsAccepted) {
             return "Error: there is no SSH login on $missed. See $($cause.Id)."
@@ -92,7 +92,7 @@ BeforeDiscovery {
 
         # An unreachable node explains many failures, so it comes first. The rest has the order in which to fix it.
         $repeated = [ZabbixDR.Pipeline.Output.RepeatedFindings]::new()
-        $causes = @($summary.Findings | Where-Object { $repeated.Note($_.Id, $_.Node, $_.Finding) } |
+        $causes = @($summary.Findings | Where-Object { $repeated.Note($_.Id, $_.Node, $_.Cause, $_.CauseNode) } |
             Group-Object Node | ForEach-Object { $_.Group[0] })
         $order = @($causes; $summary.Findings; $checks).ForEach{ "$($_.Id) $($_.Node)" }
         $tests = $checks | Group-Object { "$($_.Id) $($_.Node)" } | Sort-Object { $order.IndexOf($_.Name) } |

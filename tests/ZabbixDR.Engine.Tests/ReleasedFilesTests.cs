@@ -9,6 +9,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Schedules;
 using ZabbixDR.Engine.Tests.Configuration;
@@ -39,6 +40,38 @@ public sealed class ReleasedFilesTests
         Assert.Equal(plan.Runbook, Assert.IsAssignableFrom<RecoveryRequest>(plan.Request).Runbook);
         Assert.All(plan.Steps, step => Assert.IsAssignableFrom<RunStep>(step));
         AssertKept(JsonNode.Parse(Text(file)), JsonSerializer.SerializeToNode(plan, RunJson.Readable));
+    }
+
+    // The other properties with a node's name hold names in Patroni, or nodes that the operator has fenced.
+    [Theory]
+    [MemberData(nameof(Files), "plans/*.json")]
+    public void A_step_declares_each_node_that_it_stores(string file)
+    {
+        var plan = PlanFile.Read(PathOf(file));
+        var nodes = plan.Steps.Select(step => step.Node).OfType<string>().ToHashSet();
+        string[] members =
+        [
+            "FreeLeaderKey.survivors", "PromoteSurvivor.members", "VerifyNoOtherLeader.members",
+            "SwitchPrimary.leader", "SwitchPrimary.candidate",
+        ];
+
+        Assert.Empty(
+            from step in plan.Steps.Cast<RunStep>()
+            from property in JsonSerializer.SerializeToNode<DrPlanStep>(step, RunJson.Line)!.AsObject()
+            let name = $"{step.GetType().Name}.{property.Key}"
+            from value in property.Value as JsonArray ?? new JsonArray(property.Value?.DeepClone())
+            where nodes.Contains($"{value}") && !members.Contains(name)
+                && !step.OtherNodes().Append(step.Node).Contains($"{value}")
+            select name);
+    }
+
+    [Fact]
+    public void A_node_named_like_an_account_is_not_needed_by_the_steps_of_that_account()
+    {
+        var plan = PlanFile.Read(PathOf("1.1.0/plans/PointInTime.json"));
+        var found = new RunLeftovers { Silent = ["postgres", "pg-siteB"] };
+
+        Assert.Equal(["pg-siteB"], new RunOptions(RunHistory.Begin(plan), found).Missing);
     }
 
     [Theory]

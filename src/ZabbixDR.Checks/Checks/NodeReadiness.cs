@@ -65,14 +65,16 @@ public static class NodeReadiness
         var state = found.State.ToString().ToLowerInvariant();
         var reached = isReached
             ? Verdict.Pass(node.Name, Reachable, $"{found.OperatingSystem}, as {found.HostName}")
-            : Verdict.Fail(node.Name, Reachable, state, found.Reason!, "Correct the cause, then run Get-DrNode.");
+            : Verdict.Fail(node.Name, Reachable, state, found.Reason!, "Correct the cause, then run Get-DrNode.")
+                .Because(CheckCauses.Of(found.State), node.Name);
         var results = new List<DrCheck> { Reached(reached, node) with { Duration = found.Elapsed } };
         foreach (var check in checks)
         {
             var clock = ElapsedTimer.StartNew();
             var result = isReached
                 ? await AskAsync(context, check, node, cancellation).ConfigureAwait(false)
-                : Verdict.Unknown(node.Name, "the node cannot be reached", "See node.reachable.");
+                : Verdict.Unknown(node.Name, "the node cannot be reached", "See node.reachable.")
+                    .Because(CheckCause.NotTried, node.Name);
             results.Add(CheckRun.Complete(result, check, clock.Elapsed));
         }
 

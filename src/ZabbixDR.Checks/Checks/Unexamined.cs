@@ -47,7 +47,10 @@ internal static class Unexamined
         from member in state.Readings.Etcd
         where member.Endpoint.Version is null
         let finding = member.Endpoint.Reason ?? "no answer"
-        select Verdict.Unknown(member.Name, finding, "See Test-EtcdEndpoint.") with { Expected = expected };
+        select Verdict.Unknown(member.Name, finding, "See Test-EtcdEndpoint.").Because(member.Members.Unknown) with
+        {
+            Expected = expected,
+        };
 
     /// <summary>A row for each repository that could not be read. One that lacks the stanza has been read.</summary>
     public static IEnumerable<DrCheck> Repositories(DeploymentState state, string expected) =>

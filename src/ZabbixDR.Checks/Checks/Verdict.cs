@@ -17,7 +17,7 @@ internal static class Verdict
 
     /// <summary>The subject could not be asked.</summary>
     public static DrCheck Unknown(DrException failure, string? expected = null) =>
-        Unknown(failure.Node, failure.Finding, failure.Remedy) with { Expected = expected };
+        Unknown(failure.Node, failure.Finding, failure.Remedy).Because(failure) with { Expected = expected };
 
     /// <summary>The subject could not be asked.</summary>
     public static DrCheck Unknown(string? node, string finding, string remediation) =>

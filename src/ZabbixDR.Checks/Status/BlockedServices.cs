@@ -10,7 +10,7 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>A run has ended, and units that it has blocked cannot start.</summary>
 internal static class BlockedServices
 {
-    public static DrScenario? Judge(Situation now)
+    public static ScenarioDraft? Judge(Situation now)
     {
         var (state, blocks) = (now.State, now.State.Leftovers.Blocks);
         if (blocks.Count == 0)
@@ -49,7 +49,7 @@ internal static class BlockedServices
     }
 
     /// <summary>Corrects the advice of rules that know nothing of blocks: a blocked unit does not start.</summary>
-    public static DrScenario WithoutBlockedStart(Situation now, DrScenario scenario)
+    public static ScenarioDraft WithoutBlockedStart(Situation now, ScenarioDraft scenario)
     {
         // The watch would never show that a block can be lifted now.
         if (scenario.Next == NextCommand.Watch && now.State.Leftovers.Blocks is [var first, ..])
@@ -57,9 +57,8 @@ internal static class BlockedServices
             return scenario with { Next = NextCommand.AskAgain, Note = $"{first}. {scenario.Note}".TrimEnd() };
         }
 
-        string[][] starts = [["start"], ["restart"], ["start", "--no-block"], ["restart", "--no-block"]];
-        var blocked = now.State.Leftovers.Blocks.FirstOrDefault(block => starts.Any(
-            start => scenario.Next == NextCommand.Systemctl(now.State, block.Node, block.Unit, start)));
+        var blocked = now.State.Leftovers.Blocks.FirstOrDefault(block =>
+            scenario.Next is ProgramCall call && (call.Node, call.StartedUnit) == (block.Node, block.Unit));
         if (blocked is { Data.Kind: LeftDataKind.HalfRebuilt } && now.State.Primary is not null)
         {
             var rebuild = NextCommand.Rebuild(now.State, [now.State.Node(blocked.Node)]);
@@ -70,17 +69,17 @@ internal static class BlockedServices
         {
             Cause = $"{blocked}",
             Decision = $"Correct this first: {RulesFor(now).FindObstacle(blocked) ?? "its run holds the lock"}.",
-            Next = "Get-DrStatus",
+            Next = NextCommand.Status,
         };
     }
 
     private static BlockRules RulesFor(Situation now) => new(now.State, now.Silent.Select(node => node.Name));
 
     // Members of two clusters refuse each other, so their start would never bring a quorum.
-    private static DrScenario? MixedEtcd(Situation now, DrScenario scenario)
+    private static ScenarioDraft? MixedEtcd(Situation now, ScenarioDraft scenario)
     {
         var (state, found) = (now.State, now.State.Leftovers);
-        var (mixed, arguments) = (
+        var (mixed, restore) = (
             from block in found.Blocks
             let owner = found.Find(block.Run)
             where owner is not null
@@ -105,13 +104,13 @@ internal static class BlockedServices
             Cause = $"run {mixed.Plan.Id} has left the members with the data of different clusters",
             Loses = state.Primary is null ? "not known: the command shows it before it asks" : "nothing in PostgreSQL",
             Decision = off is [] ? null : $"Switch {string.Join(", ", off)} on again, or replace it.",
-            Next = off is not [] ? "Get-DrNode" : isUndone ? undo : $"Restore-EtcdSnapshot {arguments}",
+            Next = off is not [] ? NextCommand.ListNodes : isUndone ? undo : restore,
             Note = undo is null ? null : $"If each member still has its old data, this puts it back: {undo}",
         };
     }
 
     // Null where the usual rules lead on: they rebuild a new host, and bring back a member that was left out.
-    private static DrScenario? OfEtcd(Situation now, BlockRules rules, DrScenario scenario)
+    private static ScenarioDraft? OfEtcd(Situation now, BlockRules rules, ScenarioDraft scenario)
     {
         var (state, blocks) = (now.State, now.State.Leftovers.Blocks);
         var old = blocks.Where(block => block is { Role: NodeRole.Etcd, Data: not { Kind: LeftDataKind.HalfRebuilt } })
@@ -129,7 +128,7 @@ internal static class BlockedServices
                 Title = "etcd has no quorum: its repair was abandoned",
                 Loses = state.Primary is null ? $"not known: {survivor} may name an earlier leader" : now.LossOfRepair,
                 Decision = off is [] ? null : $"Switch {string.Join(", ", off)} on again, or keep it off.",
-                Next = $"{NextCommand.RepairQuorum(off)} -Survivor {NextCommand.Names(survivor)}",
+                Next = NextCommand.RepairQuorum(off).With("Survivor", survivor),
             };
         }
 

@@ -5,7 +5,7 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>A server has pages with a wrong checksum. Replication copies only WAL, so the others may not.</summary>
 internal static class DamagedPages
 {
-    public static DrScenario? Evaluate(Situation now)
+    public static ScenarioDraft? Evaluate(Situation now)
     {
         var state = now.State;
         var damaged = state.Servers.OrderByDescending(one => one == state.Primary)
@@ -30,7 +30,7 @@ internal static class DamagedPages
             ? scenario with
             {
                 Decision = $"Check the storage of {damaged}, and that those tables can be read on {standby}.",
-                Next = $"Invoke-PatroniSwitchover {NextCommand.Names(state.MemberName(standby))}",
+                Next = new CmdletCall("Invoke-PatroniSwitchover").On(state.MemberName(standby)),
                 Note = $"Then take a full backup, and rebuild {damaged} with Reset-PatroniMember. {Repaired}",
             }
             : scenario with

@@ -8,7 +8,7 @@ namespace ZabbixDR.Engine.Status;
 internal static class FullDisk
 {
     /// <summary>The primary cannot go on writing, or no server can start for lack of space.</summary>
-    public static DrScenario? StopsDatabase(Situation now)
+    public static ScenarioDraft? StopsDatabase(Situation now)
     {
         var state = now.State;
         var isOnlyCause = state.Etcd.HasQuorum is true && now.Silent.Count == 0;
@@ -35,7 +35,7 @@ internal static class FullDisk
         };
     }
 
-    public static DrScenario? OnAnyNode(Situation now)
+    public static ScenarioDraft? OnAnyNode(Situation now)
     {
         var state = now.State;
         if (state.Nodes.FirstOrDefault(one => NodeDisks.FindFull(state, one.Name) is not null) is not { } node)
@@ -53,7 +53,7 @@ internal static class FullDisk
         return Of(now, node.Name, $"A disk of {node} ({services}) is full");
     }
 
-    private static DrScenario Of(Situation now, string node, string title)
+    private static ScenarioDraft Of(Situation now, string node, string title)
     {
         var state = now.State;
         var disk = NodeDisks.FindFull(state, node)!;
@@ -66,7 +66,7 @@ internal static class FullDisk
                 [Causes.OfDisk(state, node), .. state.Node(node).Services.Select(one => Causes.Of(node, one))]),
             Decision = NodeDisks.FindRetainingSlot(facts, disk)?.Remedy
                 ?? (isArchiving ? $"Repair the archiving: PostgreSQL keeps all WAL until then. {remedy}" : remedy),
-            Next = isArchiving ? "Debug-DrDeployment" : "Test-DrReadiness node.room",
+            Next = isArchiving ? NextCommand.Diagnose : NextCommand.Readiness("node.room"),
         };
     }
 }

@@ -15,7 +15,7 @@ public static class JudgeScenario
     private static readonly TimeSpan s_writing = TimeSpan.FromSeconds(8);
 
     // What stops the service, the worst effect first.
-    private static readonly Func<Situation, DrScenario?>[] s_outages =
+    private static readonly Func<Situation, ScenarioDraft?>[] s_outages =
     [
         NothingAnswers,
         SplitBrain.Judge,
@@ -37,7 +37,7 @@ public static class JudgeScenario
     ];
 
     // With a primary, these would only make the next failure worse. Each part needs the ones before it.
-    private static readonly Func<Situation, DrScenario?>[] s_faults =
+    private static readonly Func<Situation, ScenarioDraft?>[] s_faults =
     [
         LostZabbix.StopsMonitoring,
         LostSite.Judge,
@@ -62,7 +62,9 @@ public static class JudgeScenario
     ];
 
     /// <summary>Judges a state.</summary>
-    public static DrScenario Of(DeploymentState state)
+    public static DrScenario Of(DeploymentState state) => Draft(state).Render(state.At);
+
+    private static ScenarioDraft Draft(DeploymentState state)
     {
         var now = new Situation(state);
         var scenario = FirstOf(s_outages)
@@ -72,23 +74,23 @@ public static class JudgeScenario
             ? scenario
             : scenario with { Note = $"{OnlyObserves} {scenario.Note}".TrimEnd() };
 
-        DrScenario? FirstOf(Func<Situation, DrScenario?>[] rules) =>
+        ScenarioDraft? FirstOf(Func<Situation, ScenarioDraft?>[] rules) =>
             rules.Select(rule => rule(now)).FirstOrDefault(found => found is not null);
     }
 
-    private static DrScenario? NothingAnswers(Situation now) => now.Silent.Count < now.State.Nodes.Count
+    private static ScenarioDraft? NothingAnswers(Situation now) => now.Silent.Count < now.State.Nodes.Count
         ? null
         : now.Scenario("No node answers", "not known", "not known") with
         {
             Evidence = [$"none of the {now.State.Nodes.Count} nodes answers the management host"],
             Decision = "Find out whether the hosts are off, and switch them on.",
-            Next = "Get-DrNode | Format-List Name, Address, Reason",
+            Next = NextCommand.ListNodeFailures,
             Note = "The management host may have lost its network. Check from another host before you act. "
                 + "If all hosts are gone, Restore-DrCluster rebuilds everything on new ones.",
         };
 
     // A server that cannot be asked may be the primary. No advice is safe then.
-    private static DrScenario? NotKnown(Situation now)
+    private static ScenarioDraft? NotKnown(Situation now)
     {
         var state = now.State;
         var server = state.UnknownServers.FirstOrDefault();
@@ -103,13 +105,13 @@ public static class JudgeScenario
         {
             Cause = Causes.Of(state, name, server is null ? NodeRole.Etcd : NodeRole.Postgres),
             Decision = "Get access to it first: the service may be running. For a slow host, use -Timeout 60s.",
-            Next = node.State == NodeState.Reachable ? "Test-DrTopology" : $"Test-DrNode {NextCommand.Names(name)}",
+            Next = node.State == NodeState.Reachable ? NextCommand.TestTopology : NextCommand.TestNode(name),
             Note = node.Reason ?? server?.Facts.Unknown?.Message ?? member?.Endpoint.Reason,
         };
     }
 
     // A server of Zabbix writes every 5 s, and a standby shows that.
-    private static DrScenario? OutOfSight(Situation now)
+    private static ScenarioDraft? OutOfSight(Situation now)
     {
         var state = now.State;
         var isStreamed = state.Zabbix.Source?.Facts.Value is { IsStreaming: true };
@@ -123,7 +125,7 @@ public static class JudgeScenario
             : null;
     }
 
-    private static DrScenario? BlockedCommits(Situation now)
+    private static ScenarioDraft? BlockedCommits(Situation now)
     {
         var state = now.State;
         if (state is not { Primary.Facts.Value: { SynchronousStandbyNames.Length: > 0 } facts, Etcd.HasQuorum: true }
@@ -158,7 +160,7 @@ public static class JudgeScenario
             all.Count(one => one is PgSyncState.Sync or PgSyncState.Quorum);
     }
 
-    private static DrScenario? LostLink(Situation now)
+    private static ScenarioDraft? LostLink(Situation now)
     {
         if (now.CutOffSite is not { } site)
         {
@@ -181,23 +183,26 @@ public static class JudgeScenario
     }
 
     // Open sessions go on, and a superuser still logs in. A Zabbix server or a frontend that connects anew does not.
-    private static DrScenario? NoFreeConnection(Situation now) =>
+    private static ScenarioDraft? NoFreeConnection(Situation now) =>
         now.State.Primary is not { Facts.Value.IsFull: true } primary
             ? null
             : now.Scenario($"PostgreSQL on {primary} accepts no new connection", "nothing", now.LossNow()) with
             {
                 Cause = "max_connections is used up, apart from the reserved connections",
                 Decision = "Find in pg_stat_activity who holds them. End those sessions, or raise max_connections.",
-                Next = "Test-DrReadiness zabbix.database-path",
+                Next = NextCommand.Readiness("zabbix.database-path"),
             };
 
     // No rule has found a fault. That is not yet evidence: what could not be read may hide one.
-    private static DrScenario? NotProven(Situation now)
+    private static ScenarioDraft? NotProven(Situation now)
     {
         var state = now.State;
         if (state.Primary is null)
         {
-            return now.Scenario("No primary is known", "not known", "not known") with { Next = "Test-DrTopology" };
+            return now.Scenario("No primary is known", "not known", "not known") with
+            {
+                Next = NextCommand.TestTopology,
+            };
         }
 
         DrException?[] unread =
@@ -213,7 +218,7 @@ public static class JudgeScenario
             return Unknown(isLate ? "An answer is late" : "A part cannot be read", failure.Finding) with
             {
                 Decision = failure.Remedy,
-                Next = isLate ? NextCommand.AskAgain : "Test-DrTopology",
+                Next = isLate ? NextCommand.AskAgain : NextCommand.TestTopology,
             };
         }
 
@@ -224,17 +229,17 @@ public static class JudgeScenario
             : Unknown("A disk does not answer", $"{disk.MountPoint} on {state.Primary} does not report its space") with
             {
                 Decision = "Check that storage.",
-                Next = "Test-DrReadiness node.room",
+                Next = NextCommand.Readiness("node.room"),
             };
 
-        DrScenario Unknown(string what, string cause) =>
+        ScenarioDraft Unknown(string what, string cause) =>
             now.Scenario($"{what}, so it is not known whether everything runs", "not known", now.LossNow()) with
             {
                 Cause = cause,
             };
     }
 
-    private static DrScenario Healthy(Situation now) =>
+    private static ScenarioDraft Healthy(Situation now) =>
         now.Scenario("Everything runs", "nothing has to happen", now.LossNow()) with
         {
             IsHealthy = true,
@@ -253,7 +258,7 @@ public static class JudgeScenario
         return sites[ZabbixHaStatus.Active].Any(other => other is not null && other != site)
             && sites[ZabbixHaStatus.Standby].Contains(site)
             ? "The active Zabbix server is at another site than the primary: "
-                + $"Invoke-DrSwitchback {NextCommand.Names(site)} moves it there. "
+                + $"{new CmdletCall("Invoke-DrSwitchback").On(site)} moves it there. "
             : null;
     }
 }

@@ -11,9 +11,9 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>Every service runs, but the database could not be recovered from its backups.</summary>
 internal static class LostBackups
 {
-    private const string Diagnose = "Debug-DrDeployment";
     private const string Loss = "with every server, all that the repository does not have";
     private const int MostAtOnce = 256;
+    private static readonly AdvisedCommand s_diagnose = NextCommand.Diagnose;
     private static readonly TimeSpan s_reading = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan s_overdue = TimeSpan.FromMinutes(10);
 
@@ -21,23 +21,23 @@ internal static class LostBackups
     /// The faults of a repository that would also hold up the rebuild of a standby, such as an archive for which the
     /// standby waits already.
     /// </summary>
-    public static DrScenario? HoldUpStandby(Situation now) =>
+    public static ScenarioDraft? HoldUpStandby(Situation now) =>
         now.State is { Primary: not null, Readings.WaitForArchive: [var standby, ..] }
             ? now.Scenario($"The standby {standby} waits for {Unread(now.State)}", "nothing", now.LossNow()) with
             {
                 Decision = Replace(now.State),
-                Next = Diagnose,
+                Next = s_diagnose,
             }
             : Stopped(now) ?? OfOtherDatabase(now);
 
-    private static DrScenario? Stopped(Situation now) =>
+    private static ScenarioDraft? Stopped(Situation now) =>
         StoppedPgBackRest.Before(now.State, now.Scenario("", "nothing", Loss));
 
     /// <summary>
     /// The stanza has not followed a major upgrade, or the return from one. This comes before the standbys: Patroni
     /// would build them from a backup of the other database.
     /// </summary>
-    private static DrScenario? OfOtherDatabase(Situation now)
+    private static ScenarioDraft? OfOtherDatabase(Situation now)
     {
         var state = now.State;
         if (state.Topology.PgBackRest is null || state.Primary is not { Facts.Value.Status: { } status } primary)
@@ -54,11 +54,11 @@ internal static class LostBackups
                 Cause = NameCause(state, primary, DescribeStatus.BackupFailure(state)),
                 Decision = "Make sure that PostgreSQL was upgraded, and that this is its repository. Add -Force if "
                     + "it has backups of an earlier attempt at the same upgrade: they then expire by the retention.",
-                Next = "Initialize-PgBackRestStanza -Upgrade",
+                Next = new CmdletCall("Initialize-PgBackRestStanza").With("Upgrade"),
             };
     }
 
-    public static DrScenario? Judge(Situation now)
+    public static ScenarioDraft? Judge(Situation now)
     {
         var state = now.State;
         if (state.Primary is not { } primary)
@@ -73,7 +73,8 @@ internal static class LostBackups
 
         if (primary.Facts.Value is not { } facts)
         {
-            return Of($"PostgreSQL on {primary} cannot be asked", primary.Facts.Unknown?.Message, "Test-DrTopology");
+            var why = primary.Facts.Unknown?.Message;
+            return Of($"PostgreSQL on {primary} cannot be asked", why, NextCommand.TestTopology);
         }
 
         var failure = DescribeStatus.BackupFailure(state);
@@ -85,40 +86,40 @@ internal static class LostBackups
             { ArchiveMode: PgArchiveMode.Off } => Of(
                 "WAL is not archived: archive_mode is off",
                 "Choose a time for a restart of PostgreSQL.",
-                "Enable-PgWalArchiving -Restart -Switchover"),
+                new CmdletCall("Enable-PgWalArchiving").With("Restart").With("Switchover")),
             _ when state.Readings.Unmounted is [var (node, repository), ..] => Of(
                 $"Repository {repository.Number} is not mounted on {node}",
                 Replace(state, [repository]),
                 NextCommand.Mount(state, node, repository)),
             _ when failure is not null && NodeErrors.IsSudoMissing(failure) =>
-                Of($"pgBackRest cannot be run on {failure.Node}", "Install sudo there.", Diagnose),
+                Of($"pgBackRest cannot be run on {failure.Node}", "Install sudo there.", s_diagnose),
             _ when failure is { Id: "ProgramMissing" } =>
-                Of($"pgBackRest cannot be run on {failure.Node}", "Install pgBackRest there.", Diagnose),
+                Of($"pgBackRest cannot be run on {failure.Node}", "Install pgBackRest there.", s_diagnose),
             _ when failure is { Kind: DrErrorKind.NotFound } => Of(
                 $"There is no stanza in {Unread(state)}",
                 "Make sure that this is new storage. If it should have backups, mount the right one instead.",
-                "Initialize-PgBackRestStanza"),
+                new CmdletCall("Initialize-PgBackRestStanza")),
             { IsFailing: false } when failure is { Kind: DrErrorKind.Timeout } => Of(
                 $"There is no answer from {Unread(state)} yet: it is late, so it is not known whether it works",
                 $"If this lasts: {Replace(state)}",
-                Diagnose),
+                s_diagnose),
             _ when failure is { Kind: DrErrorKind.Timeout or DrErrorKind.Unreachable } =>
-                Of($"There is no answer from {Unread(state)}", Replace(state), Diagnose),
+                Of($"There is no answer from {Unread(state)}", Replace(state), s_diagnose),
             var archiver when archiver.IsFailing
                 || state.Node(primary.Name).Service(NodeRole.Postgres)?.Error.Value is { IsOfArchiver: true } =>
-                Of($"{primary} fails to archive its WAL", ArchiverRemedy(state, primary), Diagnose),
+                Of($"{primary} fails to archive its WAL", ArchiverRemedy(state, primary), s_diagnose),
             { ArchiveLibrary: null, ArchiveCommand: null or "true" or "/bin/true" or "/usr/bin/true" or ":" } => Of(
                 "WAL is not archived: archive_command does nothing",
                 "Make sure that the work for which it was turned off is over.",
-                "Enable-PgWalArchiving"),
+                new CmdletCall("Enable-PgWalArchiving")),
             { OldestWaiting: var age } when age > s_overdue =>
-                Of($"{primary} has not archived its WAL for {Ages.Text(age.Value)}", "Find the cause.", Diagnose),
+                Of($"{primary} has not archived its WAL for {Ages.Text(age.Value)}", "Find the cause.", s_diagnose),
             _ when content is null || failure is not null =>
-                Of("The backups cannot be read", failure?.Message, Diagnose),
+                Of("The backups cannot be read", failure?.Message, s_diagnose),
             _ when IsAheadOfRepositories(facts, content) => Of(
                 "WAL is not archived: archive_command succeeds, but the repository does not get the WAL",
                 "Correct archive_command.",
-                Diagnose),
+                s_diagnose),
             _ when !content.BackupsOf(facts.Status.SystemIdentifier).Any() =>
                 Of("There is no backup of the database", null, NextCommand.FullBackup),
             _ when !content.UsableBackupsOf(facts.Status.SystemIdentifier).Any() =>
@@ -127,11 +128,14 @@ internal static class LostBackups
             { HasPageErrors: true } => Of("The newest backup has damaged pages", null, NextCommand.FullBackup),
             _ when content.Repositories.Except(content.BackupsOf(null).Select(set => set.Repository)).ToList()
                 is [var empty, ..] =>
-                Of($"Repository {empty} has no backup", null, $"Invoke-PgBackRestBackup Full -Repository {empty}"),
+                Of(
+                    $"Repository {empty} has no backup",
+                    null,
+                    new CmdletCall("Invoke-PgBackRestBackup").On("Full").With("Repository", empty)),
             _ => null,
         };
 
-        DrScenario Of(string title, string? decision, string next) =>
+        ScenarioDraft Of(string title, string? decision, AdvisedCommand next) =>
             now.Scenario(title, "nothing", Loss) with
             {
                 Cause = NameCause(state, primary, DescribeStatus.BackupFailure(state)),

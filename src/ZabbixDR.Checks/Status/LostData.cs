@@ -8,10 +8,10 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>No PostgreSQL server with data answers. Only backups, or hosts that are off, have the database.</summary>
 internal static class LostData
 {
-    public static DrScenario? Judge(Situation now) =>
+    public static ScenarioDraft? Judge(Situation now) =>
         FindRestore(now) is { } restore ? StoppedPgBackRest.Before(now.State, restore) ?? restore : null;
 
-    private static DrScenario? FindRestore(Situation now)
+    private static ScenarioDraft? FindRestore(Situation now)
     {
         var state = now.State;
         if (state.Servers.Count == 0 || now.Servers.Count > 0 || state.Primary is not null)
@@ -42,7 +42,7 @@ internal static class LostData
                 .Where(one => one?.Plan.Request is ClusterRestoreRequest).MaxBy(one => one!.Plan.Id);
             var instead = run is null ? null : new RunOptions(run, state.Leftovers).Instead;
             var same = run?.Plan.Request is ClusterRestoreRequest request ? request with { Node = null } : null;
-            var next = instead?.Command ?? same?.CommandLine() ?? "Restore-DrCluster";
+            var next = instead?.Command ?? same?.Command() ?? new CmdletCall("Restore-DrCluster");
             return scenario with { Next = next, Loses = instead?.Loses ?? scenario.Loses, Note = note };
         }
 
@@ -53,8 +53,7 @@ internal static class LostData
         var unconfigured = state.Servers.Except(configured).Except(isAnyOn ? silent : []).ToList();
         if (unconfigured.Count > 0)
         {
-            var names = NextCommand.Names(unconfigured.Select(server => server.Name));
-            return scenario with { Next = $"Restore-DrConfiguration -Node {names}" };
+            return scenario with { Next = NextCommand.RestoreConfiguration(unconfigured.Select(one => one.Name)) };
         }
 
         return scenario with

@@ -5,10 +5,8 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>etcd works, but lacks Patroni's user or keys. Patroni's own answers may not show that yet.</summary>
 internal static class LostEtcdData
 {
-    private const string Restore = "Restore-EtcdSnapshot -Fresh";
-
     // If etcd accepts one member, the fault is in the file of the other, and no restore cures it.
-    public static DrScenario? LoginRefused(Situation now)
+    public static ScenarioDraft? LoginRefused(Situation now)
     {
         var settings = now.Servers.Select(server => server.Settings.Value).OfType<MemberSettings>();
         string?[] refusals = [.. settings.Select(own => own.EtcdRefusal)];
@@ -19,6 +17,7 @@ internal static class LostEtcdData
 
         // The file of a server that was not read may have the right login.
         var isCertain = refusals.Length == now.State.Servers.Count;
+        var restore = NextCommand.RestoreEtcd;
         var title = now.State.Primary is null
             ? "The database has no primary: etcd refuses Patroni's login"
             : "etcd refuses Patroni's login";
@@ -27,20 +26,20 @@ internal static class LostEtcdData
             Cause = Causes.Join(refusals),
             Decision = "If the login was changed on purpose, correct etcd3 in Patroni's configuration, and reload "
                 + "Patroni. Otherwise restore etcd's users from a snapshot"
-                + (isCertain ? "." : $" ({Restore}). Not every server's login could be tried, so etcd may be intact."),
-            Next = isCertain ? Restore : "Test-DrReadiness patroni.connections",
+                + (isCertain ? "." : $" ({restore}). Not every server's login could be tried, so etcd may be intact."),
+            Next = isCertain ? restore : NextCommand.Readiness("patroni.connections"),
             Note = "Do not restart Patroni, and take no new snapshot first: it would have the same fault.",
         };
     }
 
     // The leader writes a missing key again in its next loop (ha.py, _run_cycle), unless etcd refuses that.
-    public static DrScenario? KeysMissing(Situation now) =>
+    public static ScenarioDraft? KeysMissing(Situation now) =>
         now.State is { Primary: not null, Etcd.HasQuorum: true, Keys: { SystemIdentifier: null } }
             ? now.Scenario("etcd lacks Patroni's key initialize", "Patroni tries to write it", now.LossNow()) with
             {
                 Decision = "If this lasts, check patroni.namespace in the topology, and the privileges of Patroni's "
                     + "user in etcd.",
-                Next = "Test-DrTopology",
+                Next = NextCommand.TestTopology,
                 Note = "Restore-EtcdSnapshot -Fresh brings back lost users and keys.",
             }
             : null;

@@ -6,10 +6,10 @@ namespace ZabbixDR.Engine.Status;
 internal static class LostJumpHost
 {
     /// <summary>A server that cannot be asked may be the primary, so this comes before all advice.</summary>
-    public static DrScenario? HidesServer(Situation now) =>
+    public static ScenarioDraft? HidesServer(Situation now) =>
         Hidden(now).Exists(node => node.Node.Roles.Contains(NodeRole.Postgres)) ? Evaluate(now) : null;
 
-    public static DrScenario? Evaluate(Situation now)
+    public static ScenarioDraft? Evaluate(Situation now)
     {
         var hidden = Hidden(now);
         var title = $"The jump host {hidden.FirstOrDefault()?.DeadJumpHost} does not answer";
@@ -18,7 +18,7 @@ internal static class LostJumpHost
             Cause = hidden[0].Reason,
             Decision = "Repair the jump host or the route to it, or name another one with ProxyJump in ssh_config and "
                 + "run Connect-DrDeployment again. Do not fail over: the nodes behind it may still serve.",
-            Next = "Get-DrNode | Format-List Name, Address, Reason",
+            Next = NextCommand.ListNodeFailures,
         };
     }
 

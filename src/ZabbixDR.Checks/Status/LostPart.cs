@@ -8,12 +8,12 @@ namespace ZabbixDR.Engine.Status;
 internal static class LostPart
 {
     // Each part needs the ones before it.
-    private static readonly Func<Situation, DrScenario?>[] s_rules =
+    private static readonly Func<Situation, ScenarioDraft?>[] s_rules =
         [NewHosts, Hosts, Etcd, EtcdMembers, Postgres];
 
-    public static DrScenario? Judge(Situation now) => First(s_rules, rule => rule(now));
+    public static ScenarioDraft? Judge(Situation now) => First(s_rules, rule => rule(now));
 
-    private static DrScenario? NewHosts(Situation now) => now.Bare is not [_, ..] bare
+    private static ScenarioDraft? NewHosts(Situation now) => now.Bare is not [_, ..] bare
         ? null
         : Paused(now) ?? WithoutData(now, bare) ?? Of(now, $"No data or no configuration on {now.BareNames}") with
         {
@@ -22,7 +22,7 @@ internal static class LostPart
 
     // A standby may lack only its data, as after a major upgrade. Its files are then newer than any archive, and
     // Patroni needs no help. A unit that has failed was tried already.
-    private static DrScenario? WithoutData(Situation now, IReadOnlyList<NodeReading> bare)
+    private static ScenarioDraft? WithoutData(Situation now, IReadOnlyList<NodeReading> bare)
     {
         var lacksOnlyData = bare.All(node =>
             !node.IsBareFor(NodeRole.Etcd) && !now.State.Zabbix.IsUnconfigured(node.Name)
@@ -36,7 +36,7 @@ internal static class LostPart
         };
     }
 
-    private static DrScenario? Hosts(Situation now)
+    private static ScenarioDraft? Hosts(Situation now)
     {
         if (now.State.Nodes.FirstOrDefault(one => one.State != NodeState.Reachable) is not { } node)
         {
@@ -47,7 +47,7 @@ internal static class LostPart
         {
             Scenario = node.Node.Roles.Contains(NodeRole.ZabbixServer) ? FailureScenario.ServerFailure : null,
             Decision = "Get access to it.",
-            Next = $"Test-DrNode {NextCommand.Names(node.Name)}",
+            Next = NextCommand.TestNode(node.Name),
             Note = node.Reason,
         };
         if (node.IsLate)
@@ -78,7 +78,7 @@ internal static class LostPart
         };
     }
 
-    private static DrScenario? Etcd(Situation now)
+    private static ScenarioDraft? Etcd(Situation now)
     {
         var state = now.State;
 
@@ -97,19 +97,19 @@ internal static class LostPart
             {
                 Cause = Causes.Of(state, member.Name, NodeRole.Etcd),
                 Decision = endpoint.Reason ?? "It is a learner. Once it has caught up, run: etcdctl member promote",
-                Next = $"Test-EtcdEndpoint {NextCommand.Names(member.Name)}",
+                Next = new CmdletCall("Test-EtcdEndpoint").On(member.Name),
             },
         });
     }
 
-    private static DrScenario? EtcdMembers(Situation now)
+    private static ScenarioDraft? EtcdMembers(Situation now)
     {
         if (now.State is { Readings.Etcd: [var first, ..], Etcd.Members: null })
         {
             return LostService.Late(now, first.Name, NodeRole.Etcd) ?? Of(now, "etcd's members cannot be read") with
             {
                 Decision = first.Members.Unknown?.Message,
-                Next = "Get-EtcdMember",
+                Next = new CmdletCall("Get-EtcdMember"),
             };
         }
 
@@ -117,11 +117,11 @@ internal static class LostPart
         return unstarted is null ? null : Of(now, "etcd has a member that was never started") with
         {
             Decision = $"Start the member at {string.Join(", ", unstarted.PeerUrls)}, or remove it.",
-            Next = $"Remove-EtcdMember {NextCommand.Names(QuorumRules.Show(unstarted))}",
+            Next = new CmdletCall("Remove-EtcdMember").On(QuorumRules.Show(unstarted)),
         };
     }
 
-    private static DrScenario? Postgres(Situation now)
+    private static ScenarioDraft? Postgres(Situation now)
     {
         var state = now.State;
 
@@ -139,11 +139,11 @@ internal static class LostPart
             : stopped ?? Paused(now)
                 ?? First(state.Servers.Except(state.Writers), server => LostStandby.Evaluate(now, server));
 
-        DrScenario Silent(ServerReading server, string what) =>
+        ScenarioDraft Silent(ServerReading server, string what) =>
             LostService.Of(now, server.Name, NodeRole.Postgres, Of(now, $"Patroni on {server} {what}"));
     }
 
-    private static DrScenario? Paused(Situation now) => now.State.Patroni is not { Paused: true }
+    private static ScenarioDraft? Paused(Situation now) => now.State.Patroni is not { Paused: true }
         ? null
         : Of(now, "Patroni is paused") with
         {
@@ -154,11 +154,11 @@ internal static class LostPart
             ]),
             Alone = "nothing: no standby takes over if the primary is lost",
             Decision = "Make sure that the maintenance is over.",
-            Next = "Resume-PatroniCluster",
+            Next = new CmdletCall("Resume-PatroniCluster"),
         };
 
-    private static DrScenario Of(Situation now, string title) => now.Scenario(title, "nothing", now.LossNow());
+    private static ScenarioDraft Of(Situation now, string title) => now.Scenario(title, "nothing", now.LossNow());
 
-    private static DrScenario? First<T>(IEnumerable<T> things, Func<T, DrScenario?> judge) =>
+    private static ScenarioDraft? First<T>(IEnumerable<T> things, Func<T, ScenarioDraft?> judge) =>
         things.Select(judge).FirstOrDefault(found => found is not null);
 }

@@ -8,7 +8,7 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>etcd has a quorum, but no PostgreSQL server accepts writes.</summary>
 internal static class LostPrimary
 {
-    public static DrScenario? Judge(Situation now)
+    public static ScenarioDraft? Judge(Situation now)
     {
         var state = now.State;
         var cutOff = now.CutOffSite is { } site ? $", and site {site} is cut off" : "";
@@ -24,7 +24,7 @@ internal static class LostPrimary
     }
 
     /// <summary>Completes a scenario without a primary.</summary>
-    public static DrScenario Judge(Situation now, DrScenario scenario)
+    public static ScenarioDraft Judge(Situation now, ScenarioDraft scenario)
     {
         if (now.Candidate is not { } candidate)
         {
@@ -44,7 +44,7 @@ internal static class LostPrimary
     }
 
     /// <summary>What must happen before any command can promote the successor; null if nothing must.</summary>
-    public static DrScenario? FirstOfAll(Situation now, FailoverCandidate candidate, DrScenario scenario)
+    public static ScenarioDraft? FirstOfAll(Situation now, FailoverCandidate candidate, ScenarioDraft scenario)
     {
         var next = candidate.Next;
 
@@ -77,7 +77,7 @@ internal static class LostPrimary
         return candidate.Forced is { } why ? $"-Force promotes {candidate.Next} although {why.Reason}." : null;
     }
 
-    private static DrScenario Promotion(Situation now, FailoverCandidate candidate, DrScenario scenario)
+    private static ScenarioDraft Promotion(Situation now, FailoverCandidate candidate, ScenarioDraft scenario)
     {
         var (next, obstacle) = (candidate.Next, candidate.Obstacle);
         if (now.State.Patroni is { Paused: true } && now.SilentServers is [var silent, ..])
@@ -96,7 +96,7 @@ internal static class LostPrimary
             return scenario with
             {
                 Alone = "nothing: Patroni is paused and promotes no server",
-                Next = "Resume-PatroniCluster",
+                Next = new CmdletCall("Resume-PatroniCluster"),
             };
         }
 
@@ -138,7 +138,7 @@ internal static class LostPrimary
         };
     }
 
-    private static DrScenario? WaitsForArchive(Situation now, FailoverCandidate candidate, DrScenario scenario)
+    private static ScenarioDraft? WaitsForArchive(Situation now, FailoverCandidate candidate, ScenarioDraft scenario)
     {
         var (state, next) = (now.State, candidate.Next);
         if (!state.Readings.WaitForArchive.Contains(next.Name) || state.Patroni is { Paused: true }
@@ -162,19 +162,19 @@ internal static class LostPrimary
     }
 
     // The members answer, and etcd knows neither them nor their database.
-    private static DrScenario? Forgotten(Situation now, DrScenario scenario) =>
+    private static ScenarioDraft? Forgotten(Situation now, ScenarioDraft scenario) =>
         now.State is { Patroni.AnsweredBy: not null, Members: var members } && members.All(one => one.Host is null)
             ? scenario with
             {
                 Scenario = null,
                 Title = "etcd has lost Patroni's keys",
                 Loses = now.LossOfRepair,
-                Next = "Restore-EtcdSnapshot -Fresh",
+                Next = NextCommand.RestoreEtcd,
             }
             : null;
 
     // Patroni keeps the leader lock for primary_start_timeout while it tries to start the server again.
-    private static DrScenario? LeaderDoesNotStart(Situation now, FailoverCandidate candidate, DrScenario scenario)
+    private static ScenarioDraft? LeaderDoesNotStart(Situation now, FailoverCandidate candidate, ScenarioDraft scenario)
     {
         var state = now.State;
         var leader = now.Servers.FirstOrDefault(server => state.MemberName(server) == state.Keys?.Leader);
@@ -195,7 +195,7 @@ internal static class LostPrimary
         now.Servers.Where(one => one.Node.Site != now.CutOffSite);
 
     // The server with every commit stays the candidate while it starts. If it never will, another one must lead.
-    private static DrScenario? NeverStarts(Situation now, FailoverCandidate candidate, DrScenario scenario)
+    private static ScenarioDraft? NeverStarts(Situation now, FailoverCandidate candidate, ScenarioDraft scenario)
     {
         var (state, broken) = (now.State, candidate.Next);
         if (StartingServer.WhyNever(state, broken) is not { } why
@@ -226,7 +226,7 @@ internal static class LostPrimary
     }
 
     // After a power cut, PostgreSQL recovers first.
-    private static DrScenario? NotStarting(Situation now, FailoverCandidate candidate, DrScenario scenario)
+    private static ScenarioDraft? NotStarting(Situation now, FailoverCandidate candidate, ScenarioDraft scenario)
     {
         var (state, next) = (now.State, candidate.Next);
         if (now.Servers.Any(one => !state.DoesNotStart(one) || LostService.IsNew(state, one.Name, NodeRole.Postgres)))
@@ -259,7 +259,7 @@ internal static class LostPrimary
             : scenario;
     }
 
-    private static DrScenario Restore(Situation now, ServerReading next, DrScenario scenario)
+    private static ScenarioDraft Restore(Situation now, ServerReading next, ScenarioDraft scenario)
     {
         var silent = now.SilentServers;
         var other = silent.Count == 0

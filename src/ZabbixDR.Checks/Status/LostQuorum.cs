@@ -6,7 +6,7 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>etcd has no quorum although the servers are there, or a repair has left members out.</summary>
 internal static class LostQuorum
 {
-    public static DrScenario? Judge(Situation now)
+    public static ScenarioDraft? Judge(Situation now)
     {
         var state = now.State;
         if (state.Etcd.HasQuorum is not false)
@@ -37,7 +37,7 @@ internal static class LostQuorum
             return scenario with
             {
                 Decision = $"An election takes seconds. Check the network between {string.Join(" and ", kept)}.",
-                Next = "Test-EtcdEndpoint",
+                Next = new CmdletCall("Test-EtcdEndpoint"),
             };
         }
 
@@ -47,7 +47,7 @@ internal static class LostQuorum
             return scenario with
             {
                 Decision = $"Switch on what still has its disks, and replace the rest: {off}.",
-                Next = "Get-DrNode",
+                Next = NextCommand.ListNodes,
                 Note = "No member with data is left, and a new cluster needs all hosts of etcd and PostgreSQL.",
             };
         }
@@ -94,7 +94,7 @@ internal static class LostQuorum
     /// etcd has not proven its quorum to this machine, but the primary's Patroni has just renewed its lock there. A
     /// repair would then destroy a cluster that works.
     /// </summary>
-    public static DrScenario? Late(Situation now)
+    public static ScenarioDraft? Late(Situation now)
     {
         var state = now.State;
         if (state.Etcd.HasQuorum is true || state.Readings.Etcd.Count == 0 || state.Primary is not { } primary
@@ -118,19 +118,19 @@ internal static class LostQuorum
     }
 
     /// <summary>Completes a scenario in which the others have a quorum without this member.</summary>
-    public static DrScenario OfMember(Situation now, EtcdReading member, DrScenario scenario) =>
+    public static ScenarioDraft OfMember(Situation now, EtcdReading member, ScenarioDraft scenario) =>
         IsDamaged(now.State.Node(member.Name)) && now.State.Etcd.HasQuorum is true
             ? scenario with
             {
                 Title = $"etcd on {member} does not start: its data is damaged",
                 Cause = Causes.Of(now.State, member.Name, NodeRole.Etcd),
-                Next = $"Remove-EtcdMember {NextCommand.Names(member.Name)}",
+                Next = new CmdletCall("Remove-EtcdMember").On(member.Name),
                 Note = "Repair-EtcdQuorum then adds it again, with a copy of the others' data. Its own is moved aside.",
             }
             : LostService.Of(now, member.Name, NodeRole.Etcd, scenario);
 
     /// <summary>etcd has its quorum by a repair, and the members that it left out have their old data.</summary>
-    public static DrScenario? LeftOut(Situation now)
+    public static ScenarioDraft? LeftOut(Situation now)
     {
         var state = now.State;
         var old = state.Etcd.LeftOut.Where(one => state.Has(one.Name, NodeRole.Etcd)).ToList();
@@ -161,9 +161,8 @@ internal static class LostQuorum
     }
 
     /// <summary>Completes a scenario in which etcd refuses writes; null if it has no alarm.</summary>
-    public static DrScenario? Alarm(Situation now, DrScenario scenario) => now.State.Etcd.Alarmed is not { } member
-        ? null
-        : scenario with
+    public static ScenarioDraft? Alarm(Situation now, ScenarioDraft scenario) =>
+        now.State.Etcd.Alarmed is not { } member ? null : scenario with
         {
             Title = $"etcd on {member.Name} has raised an alarm, and refuses writes",
             Alone = "nothing: Patroni cannot fail over",
@@ -174,7 +173,7 @@ internal static class LostQuorum
                     : null,
                 Causes.OfDisk(now.State, member.Name)),
             Decision = member.Reason,
-            Next = $"Test-EtcdEndpoint {NextCommand.Names(member.Name)}",
+            Next = new CmdletCall("Test-EtcdEndpoint").On(member.Name),
         };
 
     /// <summary>Whether the members that answer would have a quorum if they all ran.</summary>
@@ -195,8 +194,8 @@ internal static class LostQuorum
         node.Service(NodeRole.Etcd)?.Error.Value?.Kind == FaultKind.DataDamaged;
 
     // No member has data: etcd is founded again.
-    private static string Found(List<NodeReading> members) =>
+    private static CmdletCall Found(List<NodeReading> members) =>
         members.Where(node => node.Service(NodeRole.Etcd)?.IsConfigured is not true).ToList() is [_, ..] unconfigured
-            ? $"Restore-DrConfiguration -Node {NextCommand.Names(unconfigured.Select(node => node.Name))}"
-            : "Restore-EtcdSnapshot -Fresh";
+            ? NextCommand.RestoreConfiguration(unconfigured.Select(node => node.Name))
+            : NextCommand.RestoreEtcd;
 }

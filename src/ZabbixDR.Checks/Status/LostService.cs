@@ -19,7 +19,7 @@ internal static class LostService
         IsNew(state.Node(node), state.Node(node).Service(role));
 
     /// <summary>A process is suspended. Its unit is active, and every request to it waits.</summary>
-    public static DrScenario? Suspended(Situation now)
+    public static ScenarioDraft? Suspended(Situation now)
     {
         var state = now.State;
         var (node, service) = state.Nodes
@@ -48,7 +48,7 @@ internal static class LostService
     }
 
     /// <summary>etcd or Patroni has not answered in time; null if its unit or its log shows a fault.</summary>
-    public static DrScenario? Late(Situation now, string node, NodeRole role)
+    public static ScenarioDraft? Late(Situation now, string node, NodeRole role)
     {
         var state = now.State;
         if (Causes.RequestFailure(state, node, role) is not { IsLate: true } late
@@ -64,12 +64,12 @@ internal static class LostService
     }
 
     /// <summary>Completes a scenario with the cause, and with the way to get the service of a role back.</summary>
-    public static DrScenario Of(Situation now, string node, NodeRole role, DrScenario scenario)
+    public static ScenarioDraft Of(Situation now, string node, NodeRole role, ScenarioDraft scenario)
     {
         var state = now.State;
         if (role == NodeRole.Postgres && UnsupportedLayout.OfServer(state.Server(node)) is { } layout)
         {
-            return scenario with { Cause = layout.Reason, Decision = layout.Remedy, Next = "Test-DrTopology" };
+            return scenario with { Cause = layout.Reason, Decision = layout.Remedy, Next = NextCommand.TestTopology };
         }
 
         scenario = scenario with { Cause = Causes.Of(state, node, role) ?? scenario.Cause };
@@ -82,7 +82,7 @@ internal static class LostService
         return IsNew(state, node, role) ? Joining(node, scenario) : scenario with
         {
             Decision = $"Get access to {node}, and find out why its service does not answer.",
-            Next = $"Test-DrNode {NextCommand.Names(node)}",
+            Next = NextCommand.TestNode(node),
         };
     }
 
@@ -92,12 +92,13 @@ internal static class LostService
     /// <param name="remedy">What cures its cause; null if that is not known.</param>
     /// <param name="failure">Why this machine's request to it failed; null if there was none.</param>
     /// <param name="scenario">The scenario so far.</param>
-    public static DrScenario Of(
-        Situation now, string node, ServiceReading service, string? remedy, DrException? failure, DrScenario scenario)
+    public static ScenarioDraft Of(
+        Situation now, string node, ServiceReading service, string? remedy, DrException? failure,
+        ScenarioDraft scenario)
     {
         var state = now.State;
         string[] options = service.Role == NodeRole.Etcd && WaitsForQuorum(state, node) ? ["--no-block"] : [];
-        string Systemctl(string verb) => NextCommand.Systemctl(state, node, service.Unit, [verb, .. options]);
+        ProgramCall Systemctl(string verb) => NextCommand.Systemctl(state, node, service.Unit, [verb, .. options]);
 
         // A restart of Patroni would stop its PostgreSQL. One that answers retries by itself, and a reload reads its
         // configuration and certificates.
@@ -123,7 +124,7 @@ internal static class LostService
                 },
             _ when remedy is not null => scenario with { Decision = remedy, Next = again },
             _ when failure?.Kind is DrErrorKind.Authentication or DrErrorKind.Permission =>
-                scenario with { Decision = failure.Remedy, Next = isServing ? again : "Test-DrTopology" },
+                scenario with { Decision = failure.Remedy, Next = isServing ? again : NextCommand.TestTopology },
             { Error.Value: not ({ IsPermanent: true } or { NeedsNewData: true }) }
                 when IsNew(state.Node(node), service) => Joining(node, scenario),
             { ActiveState: "active" } when failure is { IsLate: true } => scenario with
@@ -156,7 +157,7 @@ internal static class LostService
         || (service is { IsStopped: false, Restarts: <= UsualRestarts } && service.Age < s_joining);
 
     /// <summary>A start is no evidence that it will succeed. So this promises nothing, and sets a limit.</summary>
-    public static DrScenario Joining(string node, DrScenario scenario) => scenario with
+    public static ScenarioDraft Joining(string node, ScenarioDraft scenario) => scenario with
     {
         Alone = $"not known yet: {node} has just started, and should join within about a minute",
         Decision = scenario.Cause is null ? scenario.Decision : "If it does not, correct the cause.",

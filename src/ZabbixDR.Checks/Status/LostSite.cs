@@ -5,7 +5,7 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>No node of a site answers.</summary>
 internal static class LostSite
 {
-    public static DrScenario? Judge(Situation now)
+    public static ScenarioDraft? Judge(Situation now)
     {
         var state = now.State;
 
@@ -29,7 +29,7 @@ internal static class LostSite
         return state.Primary is null ? LostPrimary.Judge(now, scenario) : WhileServing(now, scenario);
     }
 
-    private static DrScenario? WithoutQuorum(Situation now, DrScenario scenario)
+    private static ScenarioDraft? WithoutQuorum(Situation now, ScenarioDraft scenario)
     {
         var state = now.State;
 
@@ -59,7 +59,7 @@ internal static class LostSite
         };
     }
 
-    private static DrScenario WhileServing(Situation now, DrScenario scenario)
+    private static ScenarioDraft WhileServing(Situation now, ScenarioDraft scenario)
     {
         var site = now.LostSites[0];
         var rebuild = NextCommand.Rebuild(now.State, [.. now.Silent.Where(node => node.Site == site)]);

@@ -11,7 +11,7 @@ namespace ZabbixDR.Engine.Status;
 /// </summary>
 internal static class LostStandby
 {
-    public static DrScenario? Evaluate(Situation now, ServerReading server)
+    public static ScenarioDraft? Evaluate(Situation now, ServerReading server)
     {
         var (state, member) = (now.State, now.State.MemberOf(server)!);
         if (state.IsFollowing(server) && member.Host is not null)
@@ -59,7 +59,7 @@ internal static class LostStandby
     }
 
     /// <summary>Completes a scenario with the rebuild of a standby, or with what must come before it.</summary>
-    public static DrScenario Rebuild(Situation now, ServerReading server, DrScenario scenario)
+    public static ScenarioDraft Rebuild(Situation now, ServerReading server, ScenarioDraft scenario)
     {
         // Every backup and every copy of a damaged primary would have its damage.
         if (PageDamage.IsOn(now.State, now.State.Primary!))
@@ -83,8 +83,8 @@ internal static class LostStandby
         }
 
         // Without -Wait, the next look would find the new standby starting, and advise the same again.
-        var force = member.State is PatroniState.Running or PatroniState.Streaming ? "" : " -Force";
-        var reset = $"Reset-PatroniMember {NextCommand.Names(member.Name)}{force} -Wait";
+        var isDown = member.State is not (PatroniState.Running or PatroniState.Streaming);
+        var reset = new CmdletCall("Reset-PatroniMember").On(member.Name).With("Force", isDown).With("Wait");
         scenario = scenario with
         {
             Loses = $"nothing that {now.State.Primary} has",
@@ -95,11 +95,11 @@ internal static class LostStandby
         {
             Loses = $"what only {server} has: {unique}",
             Decision = $"Copy the data directory of {server} if anybody may need that.",
-            Next = $"{reset} -DiscardWal",
+            Next = reset.With("DiscardWal"),
         };
     }
 
-    private static DrScenario? WhileFollowing(Situation now, ServerReading server, PatroniMember member)
+    private static ScenarioDraft? WhileFollowing(Situation now, ServerReading server, PatroniMember member)
     {
         if (server.Facts.Value is { IsReplayPaused: true })
         {
@@ -118,14 +118,14 @@ internal static class LostStandby
             : Of(now, $"Zabbix could not work on the standby {server}") with
             {
                 Decision = $"Install the primary's packages on {server}: {unfit}.",
-                Next = $"Restart-PatroniMember {NextCommand.Names(member.Name)}",
+                Next = new CmdletCall("Restart-PatroniMember").On(member.Name),
             };
     }
 
-    private static DrScenario Stuck(Situation now, ServerReading server, DrScenario scenario)
+    private static ScenarioDraft Stuck(Situation now, ServerReading server, ScenarioDraft scenario)
     {
         var state = now.State;
-        var reset = $"Reset-PatroniMember {NextCommand.Names(state.MemberName(server))}";
+        var reset = new CmdletCall("Reset-PatroniMember").On(state.MemberName(server));
         if (state.Primary is { } primary && state.MemberOf(primary) is { NoFailover: true })
         {
             return scenario with
@@ -159,5 +159,5 @@ internal static class LostStandby
         };
     }
 
-    private static DrScenario Of(Situation now, string title) => now.Scenario(title, "nothing", now.LossNow());
+    private static ScenarioDraft Of(Situation now, string title) => now.Scenario(title, "nothing", now.LossNow());
 }

@@ -18,7 +18,7 @@ internal static class LostZabbix
     /// No server reports, so none will take over. That is repaired before any host that only gave redundancy. Without
     /// a quorum the primary is about to stop, and hosts without data or configuration need a rebuild instead.
     /// </summary>
-    public static DrScenario? StopsMonitoring(Situation now)
+    public static ScenarioDraft? StopsMonitoring(Situation now)
     {
         var state = now.State;
         if (!IsOutage(state) || state.Etcd.HasQuorum is false || !state.Zabbix.Reports.All(ZabbixRules.IsDown))
@@ -42,10 +42,10 @@ internal static class LostZabbix
     }
 
     /// <summary>Puts an outage of the monitoring at the head of a title.</summary>
-    public static DrScenario NameOutageFirst(Situation now, DrScenario scenario) =>
+    public static ScenarioDraft NameOutageFirst(Situation now, ScenarioDraft scenario) =>
         IsOutage(now.State) ? scenario with { Title = $"{Outage}. {scenario.Title}" } : scenario;
 
-    public static DrScenario? Evaluate(Situation now)
+    public static ScenarioDraft? Evaluate(Situation now)
     {
         var state = now.State;
         if (state.Primary is not { } primary)
@@ -79,7 +79,7 @@ internal static class LostZabbix
                 Cause = Causes.Join(
                     Causes.Of(state, primary.Name, NodeRole.Postgres), primary.HaNodes.Unknown?.Finding),
                 Decision = primary.HaNodes.Unknown?.Remedy,
-                Next = "Get-ZabbixHaNode",
+                Next = new CmdletCall("Get-ZabbixHaNode"),
             };
         }
 
@@ -126,7 +126,7 @@ internal static class LostZabbix
         .OrderByDescending(one => state.Node(one.Name).Service(NodeRole.ZabbixServer)?.ActiveState == "inactive")
         .ThenByDescending(one => Causes.RemedyOf(state, one.Name, NodeRole.ZabbixServer) is not null);
 
-    private static DrScenario OfServer(Situation now, ZabbixReading server)
+    private static ScenarioDraft OfServer(Situation now, ZabbixReading server)
     {
         var (state, primary) = (now.State, now.State.Primary!.Name);
         var title = IsOutage(state) && state.Zabbix.Unreported.Count == state.Readings.Zabbix.Count
@@ -159,7 +159,7 @@ internal static class LostZabbix
 
     // PgBouncer greets each client with the state of a pool's first connection. If that was made before the promotion,
     // libpq takes the primary for a standby until PgBouncer is restarted.
-    private static DrScenario OfReadOnly(DeploymentState state, ZabbixReading server, DrScenario scenario)
+    private static ScenarioDraft OfReadOnly(DeploymentState state, ZabbixReading server, ScenarioDraft scenario)
     {
         if (state.Node(server.Name).Service(NodeRole.ZabbixServer) is not { IsStopped: false, Error.Value: { } error })
         {
@@ -189,7 +189,7 @@ internal static class LostZabbix
     }
 
     // A server whose cache is too small reports at each start, and crashes as soon as it is active.
-    private static DrScenario? CrashLoop(Situation now)
+    private static ScenarioDraft? CrashLoop(Situation now)
     {
         var node = now.State.Nodes.FirstOrDefault(one =>
             one.Service(NodeRole.ZabbixServer) is { HasJustRestarted: true } unit
@@ -218,7 +218,7 @@ internal static class LostZabbix
                 + "report is older than the failover delay."
             : null;
 
-    private static DrScenario? PortClosed(Situation now) =>
+    private static ScenarioDraft? PortClosed(Situation now) =>
         now.State.Nodes.FirstOrDefault(one => one.Service(NodeRole.ZabbixServer)?.ClosedPort is not null) is { } node
             ? Of(now, $"No other host reaches the port of the active Zabbix server on {node}") with
             {
@@ -228,7 +228,7 @@ internal static class LostZabbix
             }
             : null;
 
-    private static DrScenario? OfPooler(Situation now, ServerReading server, bool isUsed)
+    private static ScenarioDraft? OfPooler(Situation now, ServerReading server, bool isUsed)
     {
         if (now.State.Node(server.Name).Pooler.Value is not { Silence: { } silence } pooler
             || (isUsed && !now.State.Zabbix.UsesPooler))
@@ -247,7 +247,7 @@ internal static class LostZabbix
         return LostService.Of(now, server.Name, pooler, remedy, failure: null, scenario);
     }
 
-    private static DrScenario? NotCollecting(Situation now, ZabbixHaNode active)
+    private static ScenarioDraft? NotCollecting(Situation now, ZabbixHaNode active)
     {
         var (state, node) = (now.State, now.State.Zabbix.NodeOf(active));
         var service = node is null ? null : state.Node(node).Service(NodeRole.ZabbixServer);
@@ -264,9 +264,9 @@ internal static class LostZabbix
             Cause = node is null ? null : Causes.Of(state, node, NodeRole.ZabbixServer),
             Decision = "If it has been active for more than a minute, a history syncer may hang on a dead database "
                 + "connection. Close that connection first: a restart of Zabbix would hang too.",
-            Next = service is null ? "Get-ZabbixHaNode" : NextCommand.Log(state, node!, service),
+            Next = service is null ? new CmdletCall("Get-ZabbixHaNode") : NextCommand.Log(state, node!, service),
         };
     }
 
-    private static DrScenario Of(Situation now, string title) => now.Scenario(title, "nothing", now.LossNow());
+    private static ScenarioDraft Of(Situation now, string title) => now.Scenario(title, "nothing", now.LossNow());
 }

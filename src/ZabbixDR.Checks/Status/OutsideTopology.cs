@@ -21,12 +21,12 @@ internal static class OutsideTopology
     ];
 
     /// <summary>The usual advice against a lost primary would be wrong in such a layout, accepted or not.</summary>
-    public static DrScenario? WithoutPrimary(Situation now) =>
+    public static ScenarioDraft? WithoutPrimary(Situation now) =>
         now.State.Primary is null && UnsupportedLayout.OfCluster(now.State) is { } layout
             ? Of(now, $"The database has no primary. {Unsupported}", ClusterLayout.FindingOf(null, layout))
             : null;
 
-    public static DrScenario? Evaluate(Situation now) =>
+    public static ScenarioDraft? Evaluate(Situation now) =>
         Findings(now.State).Where(one => !one.Finding.IsAccepted).Select(one => Of(now, one.Title, one.Finding))
             .FirstOrDefault();
 
@@ -42,7 +42,7 @@ internal static class OutsideTopology
             .Select(one => (one.Title, Acceptances.Apply(one.Finding!, state.Topology.Readiness, state.At)));
     }
 
-    private static DrScenario Of(Situation now, string title, DrCheck finding)
+    private static ScenarioDraft Of(Situation now, string title, DrCheck finding)
     {
         var loses = now.State switch
         {
@@ -54,7 +54,7 @@ internal static class OutsideTopology
         {
             Cause = finding.Finding,
             Decision = finding.Remediation,
-            Next = $"Test-DrReadiness {finding.Id}",
+            Next = NextCommand.Readiness(finding.Id),
         };
     }
 }

@@ -48,10 +48,10 @@ internal sealed class Partition(DeploymentState state, ReadinessEvidence evidenc
     /// <summary>
     /// The command that lets commits go on without a synchronous standby; null if Patroni does that by itself.
     /// </summary>
-    public static string? WhyCommitsStayBlocked(DeploymentState state) => state.Patroni switch
+    public static CmdletCall? WhyCommitsStayBlocked(DeploymentState state) => state.Patroni switch
     {
-        { SynchronousMode: PatroniSynchronousMode.Off } =>
-            "Set-PatroniConfiguration -Parameter @{ synchronous_standby_names = $null }",
+        { SynchronousMode: PatroniSynchronousMode.Off } => new CmdletCall("Set-PatroniConfiguration")
+            .With("Parameter", new CmdletCall.Expression("@{ synchronous_standby_names = $null }")),
         { SynchronousModeStrict: true } => NextCommand.AcceptCommits,
         _ => null,
     };
@@ -248,7 +248,7 @@ internal sealed class Partition(DeploymentState state, ReadinessEvidence evidenc
     {
         if (FailoverCandidate.Among(state, Standbys) is not { Next: var next, Loss: var loss } candidate)
         {
-            var rebuild = new Advice("Restore-DrCluster", AdvisedRecovery.ClusterRebuild);
+            var rebuild = new Advice(new CmdletCall("Restore-DrCluster"), AdvisedRecovery.ClusterRebuild);
             return Outcome.Down("No PostgreSQL server is left.", rebuild);
         }
 

@@ -181,7 +181,7 @@ public static class PredictSurvival
             Primary = database.Primary?.Name,
             Outage = database.Outage is { } one && zabbix.Outage is { } other ? new[] { one, other }.Max() : null,
             LossBytes = database.LossBytes,
-            Remediation = advice?.Text,
+            Remediation = advice?.ToString(),
         };
         return new(survival, left, advice?.Recovery ?? AdvisedRecovery.None);
     }

@@ -12,7 +12,7 @@ internal static class RefusedWork
 
     /// <param name="now">A situation with a primary.</param>
     /// <param name="lacksValues">Whether Zabbix's values have stopped arriving, or cannot be read.</param>
-    public static DrScenario? Judge(Situation now, bool lacksValues)
+    public static ScenarioDraft? Judge(Situation now, bool lacksValues)
     {
         var state = now.State;
         var blocks = state.Node(state.Primary!.Name).WriteBlocks;
@@ -28,7 +28,7 @@ internal static class RefusedWork
             ?? Locked(now, mayWait ? blocks?.Lock : null) ?? Logged(now, logging);
     }
 
-    private static DrScenario? Wraparound(Situation now, IEnumerable<DatabaseAge> ages, NodeReading? logging)
+    private static ScenarioDraft? Wraparound(Situation now, IEnumerable<DatabaseAge> ages, NodeReading? logging)
     {
         // template0 accepts no connection, so only autovacuum reaches it.
         const string Closed = "template0";
@@ -47,13 +47,13 @@ internal static class RefusedWork
             Cause = Causes.Join($"it accepts no writes at the {old}", Quote(logging)),
             Alone = "nothing, unless autovacuum can finish",
             Decision = DatabaseAge.Remedy,
-            Next = old.Database == Closed ? "Test-DrReadiness cluster.wraparound" : Sql(now, database, "VACUUM"),
+            Next = old.Database == Closed ? NextCommand.Readiness("cluster.wraparound") : Sql(now, database, "VACUUM"),
             Note = $"{NoFailover} If VACUUM fails on a damaged table, that table must go first. Only single-user mode "
                 + "can drop it now: stop Patroni on every server, the standbys first, and use postgres --single.",
         };
     }
 
-    private static DrScenario? ReadOnly(Situation now, ReadOnlySetting? setting)
+    private static ScenarioDraft? ReadOnly(Situation now, ReadOnlySetting? setting)
     {
         const string Name = "default_transaction_read_only";
         if (setting is null)
@@ -72,7 +72,7 @@ internal static class RefusedWork
                 + (setting.Target is "" ? " Then remove it from Patroni's configuration, or from that file." : ""),
             Next = setting.Target switch
             {
-                "" => "Get-PatroniConfiguration",
+                "" => new CmdletCall("Get-PatroniConfiguration"),
                 "SYSTEM" => Sql(now, database, reset, "SELECT pg_reload_conf()"),
                 _ => Sql(now, database, $"SET {Name} = off", reset),
             },
@@ -80,7 +80,7 @@ internal static class RefusedWork
         };
     }
 
-    private static DrScenario? Locked(Situation now, LockHolder? holder)
+    private static ScenarioDraft? Locked(Situation now, LockHolder? holder)
     {
         if (holder is null)
         {
@@ -106,7 +106,7 @@ internal static class RefusedWork
             };
     }
 
-    private static DrScenario? Logged(Situation now, NodeReading? node)
+    private static ScenarioDraft? Logged(Situation now, NodeReading? node)
     {
         if (node is null)
         {
@@ -139,14 +139,14 @@ internal static class RefusedWork
     private static string? Quote(NodeReading? node) =>
         node is null ? null : $"{node.Service(NodeRole.ZabbixServer)!.Unit} on {node} logs: {RefusalOf(node)!.Line}";
 
-    private static string Sql(Situation now, string database, params string[] statements)
+    private static ProgramCall Sql(Situation now, string database, params string[] statements)
     {
         var postgres = now.State.Topology.Postgres!;
         string[] words = ["-u", postgres.User, .. new Psql(postgres, statements).ByHand, "-d", database];
         return NextCommand.Sudo(now.State, now.State.Primary!.Name, words);
     }
 
-    private static DrScenario Of(Situation now, string why) => now.Scenario(
+    private static ScenarioDraft Of(Situation now, string why) => now.Scenario(
         $"PostgreSQL on {now.State.Primary} refuses Zabbix's work: {why}",
         "nothing",
         "what Zabbix cannot store until the repair");

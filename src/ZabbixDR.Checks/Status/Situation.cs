@@ -97,11 +97,10 @@ internal sealed class Situation
             : "nothing: the data is in PostgreSQL";
 
     /// <summary>A scenario with the evidence of this state.</summary>
-    public DrScenario Scenario(string title, string alone, string loses) =>
-        new() { Title = title, Alone = alone, Loses = loses, Evidence = Evidence(), ObservedAt = State.At };
+    public ScenarioDraft Scenario(string title, string alone, string loses) => new(title, alone, loses, Evidence());
 
     /// <summary>The scenario for a late answer. A busy host or a slow link is as likely as a fault.</summary>
-    public DrScenario Late(string what, DrException late, string unknown = "it works") =>
+    public ScenarioDraft Late(string what, DrException late, string unknown = "it works") =>
         Scenario($"The answer of {what} is late, so it is not known whether {unknown}", "not known", LossNow()) with
         {
             Cause = late.Finding,

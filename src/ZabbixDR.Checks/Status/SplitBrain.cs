@@ -5,7 +5,7 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>There are two primaries or two etcd clusters, or the archive has what a second primary wrote.</summary>
 internal static class SplitBrain
 {
-    public static DrScenario? Judge(Situation now)
+    public static ScenarioDraft? Judge(Situation now)
     {
         var (state, rivals) = (now.State, now.State.Etcd.SecondCluster);
         if (state.Writers.Count < 2 && rivals.Count == 0)
@@ -36,7 +36,7 @@ internal static class SplitBrain
                 Decision = "Choose the side that continues: etcd does not tell. "
                     + "Stop Patroni and Zabbix on the other one"
                     + (rivals.Count == 0 ? "." : ", and etcd too."),
-                Next = "Get-DrStatus",
+                Next = NextCommand.Status,
             };
         }
 
@@ -58,7 +58,7 @@ internal static class SplitBrain
             };
     }
 
-    public static DrScenario? ForeignTimeline(Situation now)
+    public static ScenarioDraft? ForeignTimeline(Situation now)
     {
         if (NewerTimeline.IsSuspected(now.State))
         {
@@ -75,7 +75,7 @@ internal static class SplitBrain
             $"no server can start, and the next restart of {now.State.Primary} ends the service",
             "what was written on that timeline only; its WAL is copied aside") with
         {
-            Next = "Remove-PgForeignTimeline",
+            Next = new CmdletCall("Remove-PgForeignTimeline"),
             Note = "If a copy of the database archives into this stanza, turn archiving off there first.",
         };
     }
@@ -99,7 +99,7 @@ internal static class SplitBrain
     }
 
     // PostgreSQL outlives a Patroni that is paused or killed.
-    private static string Stop(DeploymentState state, ServerReading server)
+    private static ProgramCall Stop(DeploymentState state, ServerReading server)
     {
         if (state.Node(server.Name).Service(NodeRole.Postgres) is not { IsStopped: true, Paths: { } paths })
         {

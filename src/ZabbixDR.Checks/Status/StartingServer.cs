@@ -28,7 +28,7 @@ internal static class StartingServer
     }
 
     /// <summary>Advises a wait for a server that gets further or has just started, and otherwise its log.</summary>
-    public static DrScenario Advise(DeploymentState state, ServerReading server, DrScenario scenario)
+    public static ScenarioDraft Advise(DeploymentState state, ServerReading server, ScenarioDraft scenario)
     {
         if (IsMoving(state, server))
         {
@@ -52,7 +52,7 @@ internal static class StartingServer
                 ? $"Read PostgreSQL's log on {server}: no cause is known."
                 : "Correct the cause. If it is a connection, check the port, and the service at its other end.",
             Next = service is null
-                ? $"Test-DrNode {NextCommand.Names(server.Name)}"
+                ? NextCommand.TestNode(server.Name)
                 : NextCommand.Log(state, server.Name, service),
         };
     }

@@ -6,7 +6,7 @@ namespace ZabbixDR.Engine.Status;
 internal static class StoppedPgBackRest
 {
     /// <summary>Replaces the advice of a scenario with the start; null if no host is stopped.</summary>
-    public static DrScenario? Before(DeploymentState state, DrScenario scenario)
+    public static ScenarioDraft? Before(DeploymentState state, ScenarioDraft scenario)
     {
         var node = state.Nodes.OrderByDescending(one => one.Name == state.Primary?.Name)
             .FirstOrDefault(one => one.StopFiles.Count > 0);

@@ -5,7 +5,7 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>There is no primary, and the Patroni that is started first decides whose data the cluster keeps.</summary>
 internal static class StoppedServers
 {
-    public static DrScenario? Judge(Situation now)
+    public static ScenarioDraft? Judge(Situation now)
     {
         var state = now.State;
         if (state.Writers.Count > 0 || NewestData.Of(state) is not { Server: { RunsPatroni: false } server } newest
@@ -39,7 +39,7 @@ internal static class StoppedServers
             Decision = isKnown ? scenario.Decision : $"{choice} {scenario.Decision}".TrimEnd(),
             Next = state.Leftovers.BlockOn(server.Name, NodeRole.Postgres) is null
                 ? scenario.Next
-                : $"{NextCommand.Unblock(silent)} -Node {NextCommand.Names(server.Name)} -Force",
+                : NextCommand.Unblock(silent).With("Node", server.Name).With("Force"),
         };
     }
 

@@ -89,7 +89,7 @@ internal sealed class StorageOutcome(DeploymentState state, Func<string, bool> i
         {
             Status = CheckStatus.Warn,
             Text = $"{promoted.Text} But its promotion needs {RepositoryRules.Names(doubtful)}, {why}.",
-            Command = "Enable-PgWalArchiving",
+            Command = new CmdletCall("Enable-PgWalArchiving"),
         };
     }
 }

@@ -5,7 +5,7 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>etcd lists a member that can never take part: it missed a restore, or its return was cut off.</summary>
 internal static class StrayMember
 {
-    public static DrScenario? Judge(Situation now)
+    public static ScenarioDraft? Judge(Situation now)
     {
         var state = now.State;
         var listed = state.Etcd.HasQuorum is true ? state.Etcd.Members ?? [] : [];
@@ -23,7 +23,7 @@ internal static class StrayMember
         return member is null ? null : now.Scenario($"etcd on {place} cannot join", "nothing", "nothing") with
         {
             Cause = cause,
-            Next = $"Remove-EtcdMember {NextCommand.Names(member.Node ?? member.Id)}",
+            Next = new CmdletCall("Remove-EtcdMember").On(member.Node ?? member.Id),
             Note = "The next command adds it again, with a copy of the others' data. Its own is moved aside.",
         };
     }

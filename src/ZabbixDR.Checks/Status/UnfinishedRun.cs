@@ -1,7 +1,6 @@
 using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
-using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Runs.Waits;
 
@@ -12,7 +11,7 @@ internal static class UnfinishedRun
 {
     private const string NothingChanges = "nothing: the command changes no data";
 
-    public static DrScenario? Judge(Situation now)
+    public static ScenarioDraft? Judge(Situation now)
     {
         var found = now.State.Leftovers;
         var unread = now.State.Nodes.Select(node => node.Lock.Value)
@@ -27,7 +26,7 @@ internal static class UnfinishedRun
         {
             Since = held.Since,
             Evidence = [$"run {id} of {held.Owner} holds the lock", .. scenario.Evidence],
-            Next = LockErrors.Abandon(id),
+            Next = RunCommands.Abandon(id),
         };
         if (found.Find(id) is not { } run)
         {
@@ -40,9 +39,10 @@ internal static class UnfinishedRun
             };
         }
 
-        var options = new RunOptions(run, found);
+        var full = now.State.Nodes.FirstOrDefault(node => NodeDisks.FindFull(now.State, node.Name) is not null);
+        var options = new RunOptions(run, found with { FullNode = full?.Name });
         var locked = string.Join(", ", found.Locks.Where(one => one.Run == id).Select(one => one.Node));
-        return !options.HasEnded ? WayOn(now, run, options, scenario) : scenario with
+        return !options.HasEnded ? WayOn(now, run, options, full?.Name, scenario) : scenario with
         {
             Title = $"A run that has ended still holds the lock on {locked}",
             Cause = options.Obstacle,
@@ -50,7 +50,8 @@ internal static class UnfinishedRun
         };
     }
 
-    private static DrScenario WayOn(Situation now, RunHistory run, RunOptions options, DrScenario scenario)
+    private static ScenarioDraft WayOn(
+        Situation now, RunHistory run, RunOptions options, string? full, ScenarioDraft scenario)
     {
         var (state, found) = (now.State, now.State.Leftovers);
         var missing = options.NoResume is null ? options.Missing : [];
@@ -60,7 +61,7 @@ internal static class UnfinishedRun
             {
                 Cause = state.Node(closed).Reason,
                 Decision = $"The run needs {closed}, which is on. Get access to it over SSH, or switch it off.",
-                Next = $"Test-DrNode {NextCommand.Names(closed)}",
+                Next = NextCommand.TestNode(closed),
             };
         }
 
@@ -70,25 +71,26 @@ internal static class UnfinishedRun
             return LostQuorum.Judge(now)! with { Evidence = scenario.Evidence };
         }
 
-        if (options is { StartOver: { } commands, Instead.Loses: var loses } && run.Status == DrRunStatus.Failed)
+        var choice = options.Choice;
+        var mayWork = run.Status == DrRunStatus.Unfinished ? "Make sure that the run is not working any more." : null;
+        if (choice.Action == RunAction.StartOver && options is { Instead.Loses: var loses })
         {
             return scenario with
             {
                 Cause = options.LastFailure!.Detail,
                 Loses = loses ?? run.Plan.Loses ?? "not known",
-                Decision = loses is null ? null : "Accept the loss, or put a whole copy of that file back.",
-                Next = commands,
+                Decision = Sentences(
+                    mayWork, loses is null ? null : "Accept the loss, or put a whole copy of that file back."),
+                Next = choice.Command,
                 Note = options is { Resume: { } same, Instead.IsOnlyWay: false }
                     ? $"If you can fix the cause: {same}."
                     : null,
             };
         }
 
-        var full = state.Nodes.FirstOrDefault(node => NodeDisks.FindFull(state, node.Name) is not null)?.Name;
-        var isInVain = options.KeepsFailing && full is null && missing is [];
+        var (isInVain, resumes) = (options.IsResumeInVain, choice.Action == RunAction.Resume);
         var failure = options.WasStopped ? null : options.LastFailure;
-        var resume = isInVain ? null : options.Resume;
-        var off = string.Join(", ", resume is null && options.Undo is not null ? options.MissingForUndo : missing);
+        var off = string.Join(", ", choice.Action == RunAction.Undo ? options.MissingForUndo : missing);
         return scenario with
         {
             Cause = Causes.Join(
@@ -96,25 +98,25 @@ internal static class UnfinishedRun
                 full is null ? null : Causes.OfDisk(state, full),
                 options is { Obstacle: null, WasStopped: true } ? "it was stopped by the user" : null,
                 options.Obstacle is null ? failure?.Detail : null),
-            Loses = (resume, options.Undo) switch
+            Loses = choice.Action switch
             {
-                (not null, _) => PlanSummary.OfRest(run, found.Loss?.Text).Loses,
-                (_, not null) => found.Undo.Value is { } undo ? undo.Loses ?? "nothing that is in use" : "not known",
+                RunAction.Resume => PlanSummary.OfRest(run, found.Loss?.Text).Loses,
+                RunAction.Undo => found.Undo.Value is { } undo ? undo.Loses ?? "nothing that is in use" : "not known",
                 _ => NothingChanges,
             },
             Decision = Sentences(
-                run.Status == DrRunStatus.Unfinished ? "Make sure that the run is not working any more." : null,
+                mayWork,
                 off is "" ? null : $"Switch {off} on again and ask again, or make sure that it stays off.",
                 full is null ? null : Causes.RemedyOf(FaultKind.DiskFull, full),
                 isInVain ? "The same step would fail again. End the run, unless you have corrected the cause." : null,
-                resume is not null && off is "" && failure is not null ? "Correct the cause." : null,
-                resume is not null && found.Loss is { ExceedsConsent: true } ? "Accept the larger loss." : null),
-            Next = resume ?? options.Undo ?? options.Abandon,
+                resumes && off is "" && failure is not null ? "Correct the cause." : null,
+                resumes && found.Loss is { ExceedsConsent: true } ? "Accept the larger loss." : null),
+            Next = choice.Command,
             Note = Sentences(
                 $"Ask {run.Lines[^1].Operator}. Get-DrRun {run.Plan.Id} shows its steps and its error.",
-                resume is not null && options.Undo is { } back ? $"To roll back instead: {back}." : null,
+                resumes && options.Undo is { } back ? $"To roll back instead: {back}." : null,
                 isInVain && options.Resume is { } again ? $"To try again: {again}." : null,
-                resume is null && run.PastReturn is null
+                !resumes && run.PastReturn is null
                     ? "Once the service is back, repeat the run's command if you still need it."
                     : null),
         };

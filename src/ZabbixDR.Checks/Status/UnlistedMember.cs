@@ -6,25 +6,25 @@ namespace ZabbixDR.Engine.Status;
 internal static class UnlistedMember
 {
     /// <summary>It is the primary, so any advice that rests on the known servers would be wrong.</summary>
-    public static DrScenario? Leads(Situation now) =>
+    public static ScenarioDraft? Leads(Situation now) =>
         Of(now, Agreement.Leader, "leads Patroni, and is not in the topology file", "not known");
 
     /// <summary>Without a primary, Patroni may promote it, or it may have the newest data.</summary>
-    public static DrScenario? MayTakeOver(Situation now) => now.State.Primary is not null
+    public static ScenarioDraft? MayTakeOver(Situation now) => now.State.Primary is not null
         ? null
         : Of(now, Agreement.Successors, "may become the primary, and is not in the topology file", "not known");
 
-    public static DrScenario? Follows(Situation now) =>
+    public static ScenarioDraft? Follows(Situation now) =>
         Of(now, Agreement.PatroniMembers, "is a member of Patroni, and is not in the topology file", "nothing now");
 
-    private static DrScenario? Of(Situation now, Agreement broken, string title, string loses) =>
+    private static ScenarioDraft? Of(Situation now, Agreement broken, string title, string loses) =>
         now.State.Drift.Differences.FirstOrDefault(one => one.Breaks(broken)) is not { } member
             ? null
             : now.Scenario($"{member.Name} {title}", "nothing: recoveries that must control it are refused", loses) with
             {
                 Cause = member.Finding,
                 Decision = member.Remedy,
-                Next = "Test-DrReadiness topology.current",
+                Next = NextCommand.Readiness("topology.current"),
                 Note = "Run Get-DrScenario again afterwards: until then, it may not show other faults.",
             };
 }

@@ -33,8 +33,17 @@ public sealed class DrException : Exception
     /// <summary>The message without the remedy and the last full stop, for an error that lists several.</summary>
     public string Finding => Message[..^Remedy.Length].TrimEnd().TrimEnd('.');
 
+    /// <summary>What was tried, as a noun phrase.</summary>
+    internal string Tried { get; private init; } = "";
+
     /// <summary>What came back, without what was tried.</summary>
     internal string CameBack { get; private init; } = "";
+
+    /// <summary>The message without what was tried.</summary>
+    internal string Outcome => $"{Sentence(CameBack)} {Remedy}";
+
+    /// <summary>The cause of this failure, or of the one that it wraps; null if it has no special one.</summary>
+    internal ErrorCause? Cause { get => field ?? (InnerException as DrException)?.Cause; private set; }
 
     /// <summary>The <see cref="RepairCmdlets"/> that the remedy advises.</summary>
     internal IReadOnlyList<string> AdvisedCmdlets { get; private set; } = [];
@@ -65,7 +74,7 @@ public sealed class DrException : Exception
     internal bool IsOfRoute { get; private set; }
 
     /// <summary>The address of the jump host that did not answer; null for any other failure.</summary>
-    internal string? DeadJumpHost { get; private set; }
+    internal string? DeadJumpHost { get => field ?? (InnerException as DrException)?.DeadJumpHost; private set; }
 
     private bool WasConnected { get; set; }
 
@@ -86,10 +95,12 @@ public sealed class DrException : Exception
         Exception? cause = null,
         [CallerMemberName] string id = "")
     {
-        var finding = SafeText.Of(Lead(tried, node) + cameBack.TrimEnd().TrimEnd('.'));
+        var place = node is null ? "" : $" on {node}";
+        var finding = SafeText.Of($"{tried}{place} failed: {Sentence(cameBack)}");
         var action = SafeText.Of(remedy);
-        return new DrException(id, kind, node, $"{finding}{(finding is [.., '?'] ? "" : ".")} {action}", action, cause)
+        return new DrException(id, kind, node, $"{finding} {action}", action, cause)
         {
+            Tried = tried,
             CameBack = SafeText.Of(cameBack),
         };
     }
@@ -99,9 +110,6 @@ public sealed class DrException : Exception
         cause is IOException or UnauthorizedAccessException
         ? LocalOperationFailed(tried, cause)
         : InternalError(null, cause, tried);
-
-    /// <summary>The start of a message, up to what came back.</summary>
-    internal static string Lead(string tried, string? node) => $"{tried}{(node is null ? "" : $" on {node}")} failed: ";
 
     /// <summary>The same failure, with the name of the node that it makes unreachable.</summary>
     internal DrException At(string node) => Copy(node, $"{node}: {Message}", Remedy);
@@ -119,6 +127,12 @@ public sealed class DrException : Exception
     internal DrException Advising(params string[] cmdlets)
     {
         AdvisedCmdlets = cmdlets;
+        return this;
+    }
+
+    internal DrException CausedBy(ErrorCause? cause)
+    {
+        Cause = cause;
         return this;
     }
 
@@ -197,11 +211,16 @@ public sealed class DrException : Exception
         "Check the permissions and the free disk space on the management host.",
         cause);
 
+    private static string Sentence(string text) =>
+        text.TrimEnd().TrimEnd('.') is var bare && bare is [.., '?'] ? bare : $"{bare}.";
+
     private DrException Copy(string? node, string message, string remedy) =>
         new(Id, Kind, node, message, remedy, InnerException)
         {
             AdvisedCmdlets = AdvisedCmdlets,
+            Tried = Tried,
             CameBack = CameBack,
+            Cause = Cause,
             EndsRun = EndsRun,
             WasConnected = WasConnected,
             IsOfRoute = IsOfRoute,

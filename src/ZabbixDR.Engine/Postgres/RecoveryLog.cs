@@ -67,6 +67,12 @@ internal sealed partial record RecoveryLog
     /// <summary>The segment at which the recovery failed; null if it has not.</summary>
     public UnreadableSegment? Unreadable { get; private init; }
 
+    /// <summary>Why the recovery has failed; null if it has not, or for any other cause.</summary>
+    public ErrorCause? Cause =>
+        Fatal?.StartsWith("recovery ended before configured recovery target", StringComparison.Ordinal) is true
+            ? new ErrorCause.TargetAfterWal()
+            : Unreadable;
+
     /// <summary>
     /// The last two segments that were fetched before an invalid record. PostgreSQL takes that for the end of the WAL.
     /// </summary>

@@ -5,21 +5,17 @@ namespace ZabbixDR.Engine.Postgres;
 /// <summary>An archived WAL segment that a recovery did not get whole.</summary>
 /// <param name="Name">The segment.</param>
 /// <param name="Reason">pgBackRest's message, on one line.</param>
-internal sealed partial record UnreadableSegment(string Name, string Reason)
+internal sealed partial record UnreadableSegment(string Name, string Reason) : ErrorCause
 {
     public const string WrongContent = "its content differs from what was archived";
 
     /// <summary>Whether the file itself is at fault. No data is given up for a network, a login or a disk.</summary>
     public bool IsDamaged => Reason == WrongContent || Damage().IsMatch(Reason);
 
-    /// <summary>Finds what <see cref="ToString"/> wrote into an error.</summary>
-    public static UnreadableSegment? In(string text) =>
-        Said().Match(text) is { Success: true } said ? new(said.Groups[1].Value, said.Groups[2].Value) : null;
+    /// <summary>Whether PostgreSQL has ended the recovery at this segment, on a new timeline.</summary>
+    public bool HasEndedRecovery { get; init; }
 
     public override string ToString() => $"the WAL segment {Name} cannot be read ({Reason})";
-
-    [GeneratedRegex(@"the WAL segment ([0-9A-F]{24}) cannot be read \((.*)\)")]
-    private static partial Regex Said();
 
     // archiveGetFile in src/command/archive/get/file.c gives the stored name, and then the type of the error.
     [GeneratedRegex(

@@ -6,35 +6,25 @@ namespace ZabbixDR.Engine.Runs;
 /// <param name="Command">The recovery to start once the run is ended.</param>
 /// <param name="Loses">What that loses beyond the run's plan; null for nothing.</param>
 /// <param name="UndoesFirst">Whether the run is better undone than abandoned.</param>
-internal sealed record NewAttempt(string Command, string? Loses, bool UndoesFirst)
+internal sealed record NewAttempt(AdvisedCommand Command, string? Loses, bool UndoesFirst)
 {
     /// <summary>Whether even a repair of the cause would not help the failed run.</summary>
     public bool IsOnlyWay { get; init; }
 
     public static NewAttempt? In(JournalLine? line) =>
         line?.Facts is { } facts && facts.TryGetValue("instead", out var command)
-            ? new(command, facts.GetValueOrDefault("instead.loses"), facts.ContainsKey("instead.undo"))
+            ? new(
+                new StoredCommand(command), facts.GetValueOrDefault("instead.loses"), facts.ContainsKey("instead.undo"))
             {
                 IsOnlyWay = facts.ContainsKey("instead.only"),
             }
             : null;
 
-    /// <summary>A command line. It leaves out the parameters that are null, false or empty.</summary>
-    public static string Line(string cmdlet, params (string Name, object? Value)[] parameters) =>
-        cmdlet + string.Concat(parameters.Select(parameter => parameter.Value switch
-        {
-            null or false or IReadOnlyCollection<string> { Count: 0 } => "",
-            true => $" -{parameter.Name}",
-            string text => $" -{parameter.Name} {Quote(text)}",
-            IEnumerable<string> texts => $" -{parameter.Name} {string.Join(',', texts.Select(Quote))}",
-            var number => $" -{parameter.Name} {number}",
-        }));
-
     public void AddTo(Dictionary<string, string> facts)
     {
         (string, string?)[] all =
         [
-            ("", Command), (".loses", Loses), (".undo", UndoesFirst ? "true" : null),
+            ("", $"{Command}"), (".loses", Loses), (".undo", UndoesFirst ? "true" : null),
             (".only", IsOnlyWay ? "true" : null),
         ];
         foreach (var (suffix, value) in all.Where(fact => fact.Item2 is not null))
@@ -43,10 +33,6 @@ internal sealed record NewAttempt(string Command, string? Loses, bool UndoesFirs
         }
     }
 
-    public string Advise(string commands) =>
+    public string Advise(AdvisedCommand commands) =>
         Loses is null ? $"To go on with it: {commands}." : $"To stop there, and lose {Loses}: {commands}.";
-
-    // PowerShell also ends a string at a typographic quote.
-    private static string Quote(string text) =>
-        $"'{string.Concat(text.Select(one => one is '\'' or >= '\u2018' and <= '\u201b' ? $"{one}{one}" : $"{one}"))}'";
 }

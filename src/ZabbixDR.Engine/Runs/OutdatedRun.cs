@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Runs.Journals;
-using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Runs;
 
@@ -34,6 +33,6 @@ internal static class OutdatedRun
             Finding(plan),
             $"Import that version in a new session, and run Undo-DrRun {plan.Id} there. If you do not have it, "
                 + $"roll back the steps that have begun by hand, in this order.{string.Concat(byHand)}\n"
-                + $"Then abandon the run: {LockErrors.Abandon(plan.Id)}");
+                + $"Then abandon the run: {RunCommands.Abandon(plan.Id)}");
     }
 }

@@ -1,7 +1,6 @@
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;
-using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Runs;
 
@@ -36,7 +35,7 @@ internal sealed class RunErrors(RunHistory history)
         var release = kept is null
             ? "The lock is released."
             : $"The lock could not be released everywhere ({kept.TrimEnd('.')}). "
-                + $"To remove it: {LockErrors.Abandon(Plan.Id)}.";
+                + $"To remove it: {RunCommands.Abandon(Plan.Id)}.";
         return DrException.Of(
             failure.Kind,
             step?.Node ?? failure.Node,
@@ -51,7 +50,7 @@ internal sealed class RunErrors(RunHistory history)
     {
         var options = new RunOptions(history, RunLeftovers.None);
         if (told is not { Id: nameof(StepFailed), InnerException: DrException { Id: nameof(StepStopped) } }
-            || options is not { Resume: { } resume, StartOver: null } || history.EarlierFailures.Any())
+            || options.Choice is not { Action: RunAction.Resume, Command: var resume } || history.EarlierFailures.Any())
         {
             return told.Message;
         }
@@ -80,13 +79,10 @@ internal sealed class RunErrors(RunHistory history)
     }
 
     // The error of the run already says which step failed, and where. The step's own error need not say it again.
-    private static string Cause(DrPlanStep? step, DrException failure)
-    {
-        var lead = DrException.Lead(step?.What ?? "", step?.Node);
-        return step is not null && failure.Message.StartsWith(lead, StringComparison.Ordinal)
-            ? $"{step.What}: {failure.Message[lead.Length..]}"
+    private static string Cause(DrPlanStep? step, DrException failure) =>
+        step is not null && (failure.Tried, failure.Node) == (step.What, step.Node)
+            ? $"{step.What}: {failure.Outcome}"
             : failure.Message;
-    }
 
     // One line for each node on which the run has begun a step.
     private string NodesNow()

@@ -1,7 +1,5 @@
-using System.Text.Json;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;
-using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Runs;
@@ -55,17 +53,17 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
     };
 
     /// <summary>The command that resumes the run; null if none would work.</summary>
-    public string? Resume => Obstacle is not null
+    public CmdletCall? Resume => Obstacle is not null
         ? null
-        : $"Resume-DrRun {Id}{Fenced(Missing)}{(found.Loss is { ExceedsConsent: true } ? " -AcceptLoss" : "")}";
+        : RunCommands.Resume(Id).With("Fenced", Missing).With("AcceptLoss", found.Loss is { ExceedsConsent: true });
 
     /// <summary>The command that undoes the run; null if none would work, or if the run has ended.</summary>
-    public string? Undo => HasEnded || LacksQuorum || found.Undo.Unknown is not null ? null : Rollback;
+    public CmdletCall? Undo => HasEnded || LacksQuorum || found.Undo.Unknown is not null ? null : Rollback;
 
     /// <summary>The command that undoes the run, even an abandoned one; null if Undo-DrRun refuses.</summary>
-    public string? Rollback => NoUndo is null ? $"Undo-DrRun {Id}{Fenced(MissingForUndo)}" : null;
+    public CmdletCall? Rollback => NoUndo is null ? RunCommands.Undo(Id).With("Fenced", MissingForUndo) : null;
 
-    public string Abandon => LockErrors.Abandon(Id);
+    public CmdletCall Abandon => RunCommands.Abandon(Id);
 
     /// <summary>The silent nodes that the remaining steps work on or ask.</summary>
     public IReadOnlyList<string> Missing => field ??=
@@ -95,11 +93,6 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
     /// <summary>The recovery that avoids what the run has failed at; null if none is known.</summary>
     public NewAttempt? Instead => NewAttempt.In(LastFailure);
 
-    /// <summary>The commands that end the run and start <see cref="Instead"/>.</summary>
-    public string? StartOver => Instead is { } next && !HasEnded && Missing is [] && NoResume is null
-        ? $"{(next.UndoesFirst ? Undo : null) ?? Abandon}; {next.Command}"
-        : null;
-
     /// <summary>Whether a resume has failed like the attempt before it, or is sure to.</summary>
     public bool KeepsFailing => LastFailure is { } last
         && ErrorOf(last) is { } error and not nameof(RunErrors.StepStopped)
@@ -111,18 +104,31 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
         && history.StepsLeft.OfType<RunStep>().Any(step => step.AcceptedPrimaries() is not null)
         && history.Plan.Steps.OfType<NodeStep>().All(step => step.Stops() != etcd);
 
-    /// <summary>The ways on, as sentences for an error or a check.</summary>
+    /// <summary>What to do with the run. Every output leads with this choice, and names the others after it.</summary>
+    public RunChoice Choice => this switch
+    {
+        { Instead: { } next, HasEnded: false, Missing: [], NoResume: null } =>
+            new(RunAction.StartOver, ((next.UndoesFirst ? Undo : null) ?? Abandon).Then(next.Command)),
+        { Resume: { } resume, IsResumeInVain: false } => new(RunAction.Resume, resume),
+        { Undo: { } undo } => new(RunAction.Undo, undo),
+        _ => new(RunAction.Abandon, Abandon),
+    };
+
+    /// <summary>Whether the run keeps failing, and neither a lost node nor a full disk explains that.</summary>
+    public bool IsResumeInVain => KeepsFailing && found.FullNode is null && (Missing is [] || NoResume is not null);
+
+    /// <summary>The <see cref="Choice"/> and its alternatives, as sentences for an error or a check.</summary>
     public string Advice
     {
         get
         {
-            if (StartOver is { } commands)
+            if (Choice is { Action: RunAction.StartOver, Command: var commands })
             {
                 return Instead!.Advise(commands)
                     + (Resume is null || Instead.IsOnlyWay ? "" : $" If you can fix the cause: {Resume}.");
             }
 
-            var missing = string.Join(", ", Missing);
+            var (missing, resumes) = (string.Join(", ", Missing), Choice.Action == RunAction.Resume);
             string?[] sentences =
             [
                 Missing is [] || NoResume is not null
@@ -133,14 +139,16 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
                     null when this is { LacksQuorum: true, NoResume: null, Missing: [] } =>
                         $"etcd has no quorum. If you can bring its members back, resume then: Resume-DrRun {Id}.",
                     null => $"The run cannot be resumed: {Obstacle}.",
+                    _ when !resumes => "The same step would fail again.",
                     _ when Missing is [] => $"Fix the cause, then resume with: {Resume}.",
                     _ => $"Resume without it: {Resume}.",
                 },
-                Undo is null ? null : $"{(Resume is null ? "Undo" : "Or undo")} the run with: {Undo}.",
+                Undo is null ? null : $"{(resumes ? "Or undo" : "Undo")} the run with: {Undo}.",
                 history is { Plan.Request: UndoableRequest, PastReturn: { } begun } && !HasEnded
                     ? $"The run cannot be undone any more, because this step has begun: {begun.What}."
                     : null,
                 $"To {(HasEnded ? "remove its lock" : "abandon it")}: {Abandon}. Then follow Get-DrScenario.",
+                Resume is null || resumes ? null : $"If you can fix the cause, resume with: {Resume}.",
             ];
             return string.Join(' ', sentences.OfType<string>());
         }
@@ -183,14 +191,10 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
 
     private static string? ErrorOf(JournalLine line) => line.Facts?.GetValueOrDefault(JournalLine.ErrorFact);
 
-    // A step keeps each node that it uses in a property. The stored form finds them all, also those of future steps.
-    private bool Needs(DrPlanStep step, string node) =>
-        JsonSerializer.Serialize(step, RunJson.Line).Contains($"\"{node}\"", StringComparison.Ordinal)
-        || (step is RunStep known && found.Topology is { } topology
-            && known.Misses(topology, one => found.Silent.Contains(one.Name)).Any(one => one.Name == node));
+    private bool Needs(DrPlanStep step, string node) => step.Node == node
+        || (step is RunStep known && known.OtherNodes().Concat(Missed(known)).Contains(node));
 
-    // PowerShell would read a name such as 01 as a number.
-    private static string Fenced(IReadOnlyList<string> nodes) => nodes is []
-        ? ""
-        : $" -Fenced {string.Join(',', nodes.Select(name => char.IsAsciiLetter(name[0]) ? name : $"'{name}'"))}";
+    private IEnumerable<string> Missed(RunStep step) => found.Topology is { } topology
+        ? step.Misses(topology, one => found.Silent.Contains(one.Name)).Select(one => one.Name)
+        : [];
 }

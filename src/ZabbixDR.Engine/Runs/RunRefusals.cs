@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;
-using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Runs;
@@ -18,7 +17,7 @@ internal static class RunRefusals
         $"Checking the run {run}",
         $"run {undo} undoes it, or has undone it",
         $"See Get-DrRun {undo}. If that run stopped early, Get-DrScenario names the next command. "
-            + $"To start a new undo instead, first abandon that run: {LockErrors.Abandon(undo)}");
+            + $"To start a new undo instead, first abandon that run: {RunCommands.Abandon(undo)}");
 
     /// <error>The run ended before it changed anything in use, so there is nothing to resume.</error>
     public static DrException RunNeverBegan(string run) => DrException.Of(
@@ -54,7 +53,7 @@ internal static class RunRefusals
         null,
         $"Checking the run {run}",
         why,
-        $"It can be neither resumed nor undone. Abandon it: {LockErrors.Abandon(run)}. "
+        $"It can be neither resumed nor undone. Abandon it: {RunCommands.Abandon(run)}. "
             + $"Get-DrRun {run} shows its error, which says what to do afterwards.");
 
     /// <error>A host of the run was replaced, and has nothing of what the run did there.</error>

@@ -53,7 +53,13 @@ internal abstract record RunStep : DrPlanStep, IStepWork
     /// <summary>Whether a repeat would end with the error of this id again.</summary>
     public virtual bool FailsAgain(string error, RunLeftovers found) => false;
 
-    /// <summary>Which silent nodes it would wait for in vain, apart from those that its properties name.</summary>
+    /// <summary>
+    /// The nodes besides <see cref="DrPlanStep.Node"/> that the step asks or waits for. If one of them is lost, the
+    /// operator must fence it before the run is resumed.
+    /// </summary>
+    public virtual IEnumerable<string?> OtherNodes() => [];
+
+    /// <summary>Which silent nodes it would wait for in vain, apart from <see cref="OtherNodes"/>.</summary>
     public virtual IEnumerable<DrTopologyNode> Misses(DrTopology topology, Func<DrTopologyNode, bool> isSilent) => [];
 
     /// <summary>Whether it would stop this primary, replace its data, or promote another server beside it.</summary>

@@ -27,6 +27,9 @@ internal sealed record ZabbixContent(string Version, string Hosts, string Items,
     /// <summary>The finding if there is no <see cref="ZabbixSchema.Owner"/>.</summary>
     public const string NotThere = "has none of Zabbix's tables, or their owner may not log in";
 
+    /// <summary>The code by which the error of an SQL script for that case is recognized in psql's output.</summary>
+    public const string MissingCode = $"[{nameof(ZabbixTablesMissing)}]";
+
     // An agent's clock may be ahead of the database's.
     private static readonly TimeSpan s_tolerance = TimeSpan.FromMinutes(1);
 

@@ -40,6 +40,12 @@ public partial record DrCheck
     /// <summary>The id of the check that found the cause: fix that one first. Null if not known.</summary>
     public string? CausedBy { get; init; }
 
+    /// <summary>Why a node could not be examined; null if the result has another cause.</summary>
+    public CheckCause? Cause { get; init; }
+
+    /// <summary>The node that <see cref="Cause"/> is about. It can differ from <see cref="Node"/>.</summary>
+    public string? CauseNode { get; init; }
+
     /// <summary>What was checked, each with its result. Only Debug-DrDeployment fills it.</summary>
     public IReadOnlyList<string> Evidence { get => field.Listed(); init; } = [];
 
@@ -65,6 +71,9 @@ public partial record DrCheck
 
     /// <summary>What the node cannot do if this result is a failure. Test-DrSurvival counts it into a loss.</summary>
     internal Capability? Verifies { get; init; }
+
+    /// <summary>The error of the program that has failed, in its own words; null if there is none.</summary>
+    internal string? ProgramError { get; init; }
 
     /// <summary>Whether Test-DrSurvival ignores an Error: its subject is optional, or known to be down.</summary>
     internal bool LeavesNoDoubt { get; init; }

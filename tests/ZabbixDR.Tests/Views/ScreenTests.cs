@@ -111,10 +111,12 @@ public sealed class ScreenTests
             $cause = 'Connecting to 10.0.0.2 port 22 on b failed: No route to host'
             $checks = @(1..8 | ForEach-Object {
                 $finding = "Trial $_`: $cause"
-                [ZabbixDR.DrCheck]@{ Status = 'Error'; Id = "x$_"; Node = 'b'; Finding = $finding; Remediation = 'Up' }
+                [ZabbixDR.DrCheck]@{ Status = 'Error'; Id = "x$_"; Node = 'b'; Finding = $finding; Remediation = 'Up'
+                    Cause = 'NodeUnreachable'; CauseNode = 'b' }
             })
             $untried = 'the login could not be tried: b does not answer'
-            $checks += [ZabbixDR.DrCheck]@{ Status = 'Error'; Id = 'y'; Node = 'a'; Finding = $untried }
+            $checks += [ZabbixDR.DrCheck]@{ Status = 'Error'; Id = 'y'; Node = 'a'; Finding = $untried
+                Cause = 'NotTried'; CauseNode = 'b' }
             {{script}}
             """, null).Where(line => line.Length > 0).ToList();
 
@@ -122,22 +124,24 @@ public sealed class ScreenTests
     }
 
     [Theory]
-    [InlineData("Connecting to b port 22", "Asking Patroni on b failed: No route to host", true)]
-    [InlineData("Connecting to b port 22", "Asking Patroni on b failed: Connection refused", false)]
-    [InlineData("Verifying the host key", "Trying: Verifying the host key on b failed: no", true)]
-    [InlineData("Connecting to port 2380 of a", "Connecting to port 8008 of a on b failed: closed", false)]
-    [InlineData("Logging in as dr with id_rsa", "Trying: Logging in as dr with id_rsa on b failed: no", true)]
-    [InlineData("Logging in as dr with id_rsa", "Asking Patroni on b failed: No route to host", false)]
-    public void Only_what_a_failed_SSH_login_explains_refers_to_it(string tried, string later, bool refers)
+    [InlineData("'NodeUnreachable'", "'ServiceUnreachable'", true)]
+    [InlineData("'NodeUnreachable'", "$null", false)]
+    [InlineData("'LoginFailed'", "'LoginFailed'", true)]
+    [InlineData("'LoginFailed'", "'ServiceUnreachable'", false)]
+    [InlineData("'ServiceUnreachable'", "'ServiceUnreachable'", false)]
+    public void Only_what_a_failed_SSH_login_explains_refers_to_it(string first, string later, bool refers)
     {
         using var session = ModuleSession.Open();
 
         var lines = Show(session, $$"""
-            [ZabbixDR.DrCheck]@{ Status = 'Error'; Id = 'x'; Node = 'b'; Finding = '{{tried}} on b failed: no' }
-            [ZabbixDR.DrCheck]@{ Status = 'Error'; Id = 'y'; Node = 'b'; Finding = '{{later}}' }
+            foreach ($row in @('x', {{first}}), @('y', {{later}})) {
+                [ZabbixDR.DrCheck]@{ Status = 'Error'; Id = $row[0]; Node = 'b'; Finding = "finding $($row[0])"
+                    Cause = $row[1]; CauseNode = $row[1] ? 'b' : $null }
+            }
             """, null);
 
-        Assert.EndsWith(refers ? "see above" : later, lines.Last(line => line.Length > 0), StringComparison.Ordinal);
+        Assert.EndsWith(
+            refers ? "see above" : "finding y", lines.Last(line => line.Length > 0), StringComparison.Ordinal);
     }
 
     [Fact]

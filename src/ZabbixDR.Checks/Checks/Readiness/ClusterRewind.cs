@@ -8,7 +8,7 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// <param name="Source">That server.</param>
 /// <param name="Obstacle">Why pg_rewind cannot run; null if it can.</param>
 /// <param name="Untried">Why the trial could not be made.</param>
-internal sealed record RewindFrom(string Source, string? Obstacle, string? Untried);
+internal sealed record RewindFrom(string Source, string? Obstacle, NotTried? Untried);
 
 /// <summary>Patroni can rewind each server from each other one, since any of them may be the next primary.</summary>
 internal sealed class ClusterRewind : Check<NodeFact<RewindFrom[]>[]>
@@ -63,7 +63,8 @@ internal sealed class ClusterRewind : Check<NodeFact<RewindFrom[]>[]>
         if (Array.Find(trials, trial => trial.Untried is not null) is { } untried)
         {
             var finding = $"the rewind from {untried.Source} could not be tried: {untried.Untried}";
-            return Verdict.Unknown(node, finding, "See Get-DrScenario, and the check cluster.logins.");
+            return Verdict.Unknown(node, finding, "See Get-DrScenario, and the check cluster.logins.")
+                .Because(untried.Untried!.Cause, untried.Untried.Node);
         }
 
         return trials.Length == 0

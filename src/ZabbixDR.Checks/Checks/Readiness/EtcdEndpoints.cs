@@ -22,7 +22,7 @@ internal sealed class EtcdEndpoints : StateCheck
     public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits) =>
         state.Readings.Etcd.Select(member => state.Etcd.SecondCluster.Contains(member)
             ? Verdict.Fail(member.Name, Expected, "second cluster", "it serves a second cluster", "Run Get-DrScenario.")
-            : Evaluate(member.Endpoint));
+            : Evaluate(member.Endpoint).Because(member.Endpoint.Version is null ? member.Members.Unknown : null));
 
     internal static DrCheck Evaluate(EtcdEndpoint endpoint) => endpoint.State switch
     {

@@ -33,7 +33,8 @@ internal sealed class EtcdWithoutQuorum : Check<IReadOnlyList<NodeAnswer<string>
             from member in state.Readings.Etcd
             where member.Endpoint.State != EtcdEndpointState.Healthy
             let finding = member.Endpoint.Reason ?? "it is not healthy"
-            select Verdict.Unknown(member.Name, finding, "See Test-EtcdEndpoint.") with { Expected = Expected };
+            let unknown = Verdict.Unknown(member.Name, finding, "See Test-EtcdEndpoint.") with { Expected = Expected }
+            select unknown.Because(member.Members.Unknown);
         return tried.Concat(others);
     }
 

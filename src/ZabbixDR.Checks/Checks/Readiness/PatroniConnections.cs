@@ -63,7 +63,7 @@ internal sealed class PatroniConnections : LoginCheck
             "Make restapi.authentication, restapi.allowlist and the certificates agree on all members. With "
             + "restapi.verify_client, Patroni needs ctl.certfile and ctl.keyfile. Then reload Patroni.")
         {
-            Down = NodeTrials.WhyDown(state, other.Node!, NodeRole.Postgres) ?? other.Fact.Unknown?.Finding,
+            Down = NodeTrials.WhyDown(state, other.Node!, NodeRole.Postgres) ?? NotTried.Of(other.Fact.Unknown),
             Verifies = new(CapabilityKind.PatroniRequest, other.Node),
         };
         var version = state.MemberOf(state.Server(node))?.PatroniVersion

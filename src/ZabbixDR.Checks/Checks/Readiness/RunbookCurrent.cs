@@ -47,8 +47,7 @@ internal sealed class RunbookCurrent : Check<string?>
     /// <summary>The result for the cover page, which is null if there is no runbook.</summary>
     internal static DrCheck Evaluate(DrTopology topology, string directory, string? cover)
     {
-        var quoted = directory.Replace("'", "''", StringComparison.Ordinal);
-        var remedy = $"Run Export-DrRunbook '{quoted}' -Force, and replace the printed copies.";
+        var remedy = $"Run Export-DrRunbook {PowerShellText.Quote(directory)} -Force, and replace the printed copies.";
         if (cover is null)
         {
             return Verdict.Fail(null, Expected, "none", $"there is no runbook in {directory}", remedy);

@@ -36,7 +36,9 @@ internal sealed class ServersReplaceable : Check<IReadOnlyList<NodeAnswer<DataDi
         var expected = $"disk space for {ByteSize.ToText(needed)} beside a data directory that can be renamed";
         var silent = state.Servers.Select(server => state.Node(server.Name))
             .Where(node => node.State != NodeState.Reachable)
-            .Select(node => Verdict.Unknown(node.Name, node.Reason!, "See Get-DrNode.") with { Expected = expected });
+            .Select(node => Verdict.Unknown(node.Name, node.Reason!, "See Get-DrNode.")
+                .Because(CheckCauses.Of(node.State), node.Name))
+            .Select(check => check with { Expected = expected });
         return facts.Select(one => one.Value is { } trial ? OfServer(one.Node, expected, trial) : one.Unknown(expected))
             .Concat(silent);
     }

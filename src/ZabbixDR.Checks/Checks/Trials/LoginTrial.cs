@@ -13,7 +13,7 @@ internal sealed record LoginTrial(string Subject, string Remedy)
     public LoginResult? Result { get; init; }
 
     /// <summary>Why the service is known to be down. The connection is then not tried.</summary>
-    public string? Down { get; init; }
+    public NotTried? Down { get; init; }
 
     /// <summary>Whether <see cref="Down"/> is only a failed read, so that the service may well run.</summary>
     public bool IsUnread { get; init; }
@@ -38,7 +38,8 @@ internal sealed record LoginTrial(string Subject, string Remedy)
         var check = Result switch
         {
             _ when Obstacle is not null => Unexamined.ByDesign(node, $"{Subject} could not be tried: {Obstacle}"),
-            null => Verdict.Unknown(node, $"{Subject} could not be tried: {Down}", "See Get-DrScenario."),
+            null => Verdict.Unknown(node, $"{Subject} could not be tried: {Down}", "See Get-DrScenario.")
+                .Because(Down?.Cause, Down?.Node),
             { Outcome: LoginOutcome.Accepted } => Verdict.Pass(node, Expected, $"{Subject} works"),
             { Outcome: LoginOutcome.Refused } => Fault("refused", "is refused", Remedy),
             { Outcome: LoginOutcome.ReadOnly } => Fault("read-only", "reaches a server that accepts no writes", Remedy),

@@ -19,7 +19,7 @@ internal static class NodeTrials
         var reading = state.Node(node.Name);
         Fact<T> fact = reading.State == NodeState.Reachable
             ? await DrException.TryAsync(() => read(node)).ConfigureAwait(false)
-            : (null, NodeNotExamined(node.Name, reading.Reason));
+            : (null, NodeNotExamined(reading));
         return new NodeFact<T>(node.Name, service, fact);
     }));
 
@@ -40,22 +40,22 @@ internal static class NodeTrials
         deployment.Topology.PgBackRest is null ? [] : RepositoryHost.AllWithPgBackRest(deployment);
 
     /// <summary>Why the unit of a role cannot answer; null if nothing is known against it.</summary>
-    public static string? WhyDown(DeploymentState state, string node, NodeRole role)
+    public static NotTried? WhyDown(DeploymentState state, string node, NodeRole role)
     {
         if (!state.Answers(node))
         {
-            return $"{node} does not answer";
+            return NotTried.Silent(node);
         }
 
         return state.Node(node).Service(role) is { IsStopped: true } unit ? $"{unit.Unit} is stopped on {node}" : null;
     }
 
     /// <summary>Why a PostgreSQL server cannot answer; null if nothing is known against it.</summary>
-    public static string? WhyDown(DeploymentState state, ServerReading server) => server.Facts.Unknown?.Id switch
+    public static NotTried? WhyDown(DeploymentState state, ServerReading server) => server.Facts.Unknown?.Id switch
     {
         PostgresErrors.NotRunningId => $"PostgreSQL does not run on {server.Name}",
         PostgresErrors.NotAcceptingId => $"PostgreSQL accepts no connections on {server.Name}",
-        _ => state.Answers(server.Name) ? null : $"{server.Name} does not answer",
+        _ => state.Answers(server.Name) ? null : NotTried.Silent(server.Name),
     };
 
     /// <summary>The address of a server for other hosts, as Patroni publishes it.</summary>
@@ -67,6 +67,7 @@ internal static class NodeTrials
     }
 
     /// <error>A check needs a node on which the module cannot log in.</error>
-    private static DrException NodeNotExamined(string node, string? reason) => DrException.Of(
-        DrErrorKind.Unreachable, node, "Logging in", reason ?? "there is no answer", "See Get-DrNode.");
+    private static DrException NodeNotExamined(NodeReading node) => DrException.Of(
+        DrErrorKind.Unreachable, node.Name, "Logging in", node.Reason ?? "there is no answer", "See Get-DrNode.")
+        .CausedBy(new ErrorCause.NoSshLogin(node.State == NodeState.Unreachable));
 }

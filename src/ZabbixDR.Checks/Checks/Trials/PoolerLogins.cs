@@ -67,7 +67,7 @@ internal static class PoolerLogins
         }
         catch (DrException failure)
         {
-            return trial with { Result = null, Down = failure.Finding, IsUnread = true };
+            return trial with { Result = null, Down = NotTried.Of(failure), IsUnread = true };
         }
     }
 

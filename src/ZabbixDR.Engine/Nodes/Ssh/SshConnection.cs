@@ -84,7 +84,13 @@ internal sealed class SshConnection : IDisposable
         }
         catch (DrException failure) when (!isNodeTried)
         {
-            throw target.IsJump && failure.MayBeOff ? failure.BehindJumpHost(target.Address) : failure.OfRoute();
+            throw target.IsJump && failure.MayBeOff
+                ? failure.BehindJumpHost(target.Address)
+                : failure.OfRoute().CausedBy(new ErrorCause.NoSshLogin(IsSilent: false));
+        }
+        catch (DrException failure)
+        {
+            throw failure.CausedBy(new ErrorCause.NoSshLogin(failure.IsAway));
         }
     }
 

@@ -93,6 +93,5 @@ internal static class DriftErrors
     }
 
     // The user pastes these into PowerShell.
-    private static string Words(IEnumerable<string> words) =>
-        string.Join(',', words.Select(word => $"'{word.Replace("'", "''", StringComparison.Ordinal)}'"));
+    private static string Words(IEnumerable<string> words) => string.Join(',', words.Select(PowerShellText.Quote));
 }

@@ -111,7 +111,7 @@ internal sealed partial record LeftOutFiles(IReadOnlyList<LeftOutFiles.SparseFil
         var files = string.Join(',', Files.Select(file => file.Relation).Distinct());
         return $$"""
             {{Variables(tables, isRead: true)}}PREPARE guard AS
-            SELECT format('DO %L', format('BEGIN RAISE EXCEPTION ''table %% was left out'', %L; END', name))
+            SELECT format('DO %L', format('BEGIN RAISE EXCEPTION ''table %% was left out [LeftOut]'', %L; END', name))
             FROM (
             {{s_list}}) files JOIN unnest('{{{files}}}'::text[]) file USING (file) LIMIT 1;
 
@@ -127,7 +127,7 @@ internal sealed partial record LeftOutFiles(IReadOnlyList<LeftOutFiles.SparseFil
     [GeneratedRegex(@"^(pg_data/)?(?<root>base|pg_tblspc/\d+)(?<file>[/\w]+/\d+)(?<segment>\.\d+)?=(?<facts>\{.*\})$")]
     private static partial Regex RelationFile();
 
-    [GeneratedRegex("was left out|invalid page|unexpected zero page|PANIC")]
+    [GeneratedRegex(@"\[LeftOut\]|invalid page|unexpected zero page|PANIC")]
     private static partial Regex Symptom();
 
     /// <param name="Relation">The path of its relation's first file, as PostgreSQL knows it.</param>

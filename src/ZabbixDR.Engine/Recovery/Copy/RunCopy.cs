@@ -36,10 +36,11 @@ internal sealed class RunCopy(DeploymentSession deployment, CopyRequest request,
             var failure = $"{_output.TextOf(CopyOutput.Read)}. {_output.Panic ?? _output.Log.Fatal}".TrimEnd(' ', '.');
             return (_output.StopsRead, _output.StopsRead < plan.Stops.Count ? failure : null);
         }
-        catch (DrException failure) when (plan.Stops[0].Scripts.Count == 0 && plan.LeftOut.MayExplain(failure.Finding))
+        catch (DrException failure)
+            when (plan.Stops[0].Scripts.Count == 0 && plan.LeftOut.MayExplain(failure.ProgramError))
         {
             // The work changes the promoted copy, and an event trigger may log that in a table that was left out.
-            return (0, failure.Finding);
+            return (0, failure.ProgramError.TrimEnd());
         }
         finally
         {
@@ -48,16 +49,10 @@ internal sealed class RunCopy(DeploymentSession deployment, CopyRequest request,
     }
 
     /// <summary>The error for a copy that cannot be made. Scripts know it by the id of a failed drill.</summary>
-    public DrException Failed(string finding)
-    {
-        if (finding.Contains(ZabbixContent.NotThere, StringComparison.Ordinal))
-        {
-            return ZabbixContent.ZabbixTablesMissing(Node, deployment.Topology.Postgres!.Database);
-        }
-
-        var check = new DrCheck { Id = "drill.target", Node = Node.Name, Status = CheckStatus.Fail, Finding = finding };
-        return Failed(finding, RunDrill.RemedyFor([check]));
-    }
+    /// <param name="output">What pgBackRest, PostgreSQL or psql has reported.</param>
+    public DrException Failed(string output) => output.Contains(ZabbixContent.MissingCode, StringComparison.Ordinal)
+        ? ZabbixContent.ZabbixTablesMissing(Node, deployment.Topology.Postgres!.Database)
+        : Failed(output, RunDrill.RemedyFor(output)).OfProgram(output).CausedBy(_output.Log.Cause);
 
     private DrException Failed(string finding, string remedy) => DrException.Of(
         DrErrorKind.InvalidData, Node.Name, $"Recovering a copy of {plan.Path.Set.Label} to {plan.Stops[0].Target}",
@@ -102,7 +97,8 @@ internal sealed class RunCopy(DeploymentSession deployment, CopyRequest request,
 
         if (!plan.IsStandby && _output.StopsRead > 0 && !_output.Log.HasReached(plan.Stops[0].Target))
         {
-            throw Failed($"it stopped {_output.Log.Stop ?? "at the end of the archived WAL"}, not at the target");
+            var stop = _output.Log.Stop ?? "at the end of the archived WAL";
+            throw Failed($"it stopped {stop}, not at the target", RunDrill.RemedyFor(""));
         }
     }
 

@@ -149,6 +149,5 @@ internal static class EtcdReturnPlan
         }
     }
 
-    private static bool IsHidden(EtcdReading member) =>
-        member.Endpoint.Reason?.Contains("jump host", StringComparison.Ordinal) is true;
+    private static bool IsHidden(EtcdReading member) => member.Members.Unknown?.DeadJumpHost is not null;
 }

@@ -31,6 +31,6 @@ public sealed record EtcdFreshRequest(string? Snapshot, bool Force) : UndoableRe
         DeploymentSession deployment, RunHistory history, RunLeftovers found, CancellationToken cancellation) =>
         Task.FromResult(InterruptedRestore.FindLoss(history, found));
 
-    internal override string? RepeatIfEtcdIsMixed(RunHistory history, Func<string, bool> answers) =>
+    internal override CmdletCall? RepeatIfEtcdIsMixed(RunHistory history, Func<string, bool> answers) =>
         InterruptedRestore.RepeatIfMixed(history, answers, Snapshot, Force, isFresh: true);
 }

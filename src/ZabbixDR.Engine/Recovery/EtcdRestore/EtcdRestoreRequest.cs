@@ -33,6 +33,6 @@ public sealed record EtcdRestoreRequest(string Snapshot, bool Force) : UndoableR
         DeploymentSession deployment, RunHistory history, RunLeftovers found, CancellationToken cancellation) =>
         Task.FromResult(InterruptedRestore.FindLoss(history, found));
 
-    internal override string? RepeatIfEtcdIsMixed(RunHistory history, Func<string, bool> answers) =>
+    internal override CmdletCall? RepeatIfEtcdIsMixed(RunHistory history, Func<string, bool> answers) =>
         InterruptedRestore.RepeatIfMixed(history, answers, Snapshot, Force, isFresh: false);
 }

@@ -27,13 +27,11 @@ internal static class InterruptedRestore
             : null;
 
     /// <inheritdoc cref="Runs.Plans.RecoveryRequest.RepeatIfEtcdIsMixed"/>
-    public static string? RepeatIfMixed(
-        RunHistory history, Func<string, bool> answers, string? snapshot, bool force, bool isFresh)
-    {
-        var path = snapshot is null ? "" : $"'{snapshot.Replace("'", "''", StringComparison.Ordinal)}'";
-        var switches = (isFresh ? " -Fresh" : "") + (force ? " -Force" : "");
-        return IsMixed(history, answers) ? (path + switches).Trim() : null;
-    }
+    public static CmdletCall? RepeatIfMixed(
+        RunHistory history, Func<string, bool> answers, string? snapshot, bool force, bool isFresh) =>
+        IsMixed(history, answers)
+            ? new CmdletCall("Restore-EtcdSnapshot").On(snapshot).With("Fresh", isFresh).With("Force", force)
+            : null;
 
     private static bool IsMixed(RunHistory history, Func<string, bool> answers)
     {

@@ -109,11 +109,10 @@ internal sealed record PatroniAccess(IReadOnlyList<(string Node, EtcdLogin Login
     /// <error>The snapshot lacks Patroni's etcd user, or its privileges.</error>
     private DrException SnapshotWithoutPatroniUser(SnapshotToRestore file, string node, string obstacle, string command)
     {
-        var quoted = Alternative?.Replace("'", "''", StringComparison.Ordinal);
-        var remedy = quoted is null
+        var remedy = Alternative is null
             ? "Choose another snapshot (Get-EtcdSnapshot). If etcd runs, create the user and its role with etcdctl, "
                 + "and run Save-EtcdSnapshot. Or set a user of this snapshot under etcd3 in Patroni's configuration."
-            : $"Use the newest snapshot that has this user: {command} '{quoted}'";
+            : $"Use the newest snapshot that has this user: {command} {PowerShellText.Quote(Alternative)}";
         return DrException.Of(
             DrErrorKind.InvalidData,
             node,

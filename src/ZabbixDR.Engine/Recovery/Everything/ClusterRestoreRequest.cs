@@ -91,27 +91,26 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
             NewHost = node,
             StopsAtGap = StopAtWalGap,
             GapRemedy = "To recover to the state before the gap and lose the rest: "
-                + $"{(this with { StopAtWalGap = true }).CommandLine()}.",
+                + $"{(this with { StopAtWalGap = true }).Command()}.",
         };
 
-    internal string CommandLine() => NewAttempt.Line(
-        "Restore-DrCluster",
-        (nameof(Node), Node),
-        ("TargetTime", Time is { } time ? RecoveryTarget.To(time, false).Value : null),
-        ("TargetTimeline", Timeline),
-        ("BackupSet", Set),
-        (nameof(Repository), Repository),
-        (nameof(ArchivePath), ArchivePath),
-        (nameof(AdmitNewAddress), AdmitNewAddress),
-        (nameof(StopAtWalGap), StopAtWalGap));
+    internal CmdletCall Command() => new CmdletCall("Restore-DrCluster")
+        .With(nameof(Node), Node)
+        .With("TargetTime", Time is { } time ? RecoveryTarget.To(time, false).Value : null)
+        .With("TargetTimeline", Timeline)
+        .With("BackupSet", Set)
+        .With(nameof(Repository), Repository)
+        .With(nameof(ArchivePath), ArchivePath)
+        .With(nameof(AdmitNewAddress), AdmitNewAddress)
+        .With(nameof(StopAtWalGap), StopAtWalGap);
 
     internal override async Task<(DrException Failure, NewAttempt? Instead)> ExplainAsync(
         DeploymentSession deployment, DrPlan plan, DrException failure, CancellationToken cancellation)
     {
         // The plan knew only when the last segment was archived, and not its last commit.
-        if (Time is not null && failure.CameBack.Contains("ended before configured recovery", StringComparison.Ordinal))
+        if (Time is not null && failure.Cause is ErrorCause.TargetAfterWal)
         {
-            var again = new NewAttempt(CommandLine(), null, UndoesFirst: false);
+            var again = new NewAttempt(Command(), null, UndoesFirst: false);
             return (failure.WithOnly("The WAL ends before the target. A new plan reads where."), again);
         }
 
@@ -130,6 +129,6 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
             damage is null ? failure : failure.WithOnly(damage.Finding),
             next is null
                 ? null
-                : new(next.CommandLine(), damage!.Loses, UndoesFirst: false) { IsOnlyWay = early is not null });
+                : new(next.Command(), damage!.Loses, UndoesFirst: false) { IsOnlyWay = early is not null });
     }
 }

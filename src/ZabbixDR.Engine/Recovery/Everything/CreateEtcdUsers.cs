@@ -36,6 +36,8 @@ internal sealed record CreateEtcdUsers : RunStep
         Users = users,
     };
 
+    public override IEnumerable<string?> OtherNodes() => [Member];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var found = await Deployment.Etcd

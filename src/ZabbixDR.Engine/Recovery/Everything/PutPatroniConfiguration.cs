@@ -46,6 +46,8 @@ internal sealed record PutPatroniConfiguration : RunStep
             Change = change,
         };
 
+    public override IEnumerable<string?> OtherNodes() => [Member];
+
     // The cluster is new, so another value is a later change of the administrator's.
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         await ConfigurationToKeep.ReadAsync(Deployment, Asked, cancellation).ConfigureAwait(false) is null

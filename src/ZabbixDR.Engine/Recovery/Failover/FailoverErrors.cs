@@ -1,7 +1,7 @@
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
-using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Failover;
 
@@ -33,7 +33,7 @@ internal static class FailoverErrors
         null,
         $"Waiting for the promotion of {candidate}",
         $"{node} is running, and is the primary",
-        $"To leave the service there, abandon the run with {LockErrors.Abandon(null)}, and follow Get-DrScenario. "
+        $"To leave the service there, abandon the run with {RunCommands.Abandon(null)}, and follow Get-DrScenario. "
             + $"To move it, run patronictl switchover --candidate {candidate}, and resume the run.");
 
     /// <error>etcd has no quorum, and a server at another site still answers.</error>
@@ -86,7 +86,7 @@ internal static class FailoverErrors
         null,
         "Waiting for a new primary",
         $"there is no leader since {waited.TotalSeconds:0} s, and Patroni promotes none of {servers}",
-        $"If they may lack commits, abandon this run with {LockErrors.Abandon(null)}. "
+        $"If they may lack commits, abandon this run with {RunCommands.Abandon(null)}. "
             + "Get-DrScenario then says what would be lost, "
             + $"and has the command with -Force. {WaitForPatroniLeader.WhyNoLeader}");
 

@@ -31,6 +31,8 @@ internal sealed record FreeLeaderKey : RunStep
         Survivors = [.. servers.Select(server => server.Member)],
     };
 
+    public override IEnumerable<string?> OtherNodes() => [Voter];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         await ReadAsync(cancellation).ConfigureAwait(false) switch
         {

@@ -101,6 +101,8 @@ internal sealed record PromoteSurvivor : RunStep
         + "It may also have a timeline with the number that the server takes now. "
         + "When the repository is back, Test-DrReadiness recovery.timeline tells.";
 
+    public override IEnumerable<string?> OtherNodes() => [Voter, .. Servers];
+
     public override IEnumerable<Prerequisite> Needs() =>
         Servers.SelectMany(server => new Prerequisite[]
         {

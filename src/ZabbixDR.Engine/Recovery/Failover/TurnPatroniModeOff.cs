@@ -49,6 +49,8 @@ internal sealed record TurnPatroniModeOff : NodeStep
             Undo = $"Remove {SlotsTtl} with patronictl edit-config once the primary has no such tag.",
         };
 
+    public override IEnumerable<string?> OtherNodes() => [Voter];
+
     public override Task<StepState> LookAsync(CancellationToken cancellation) => Deployment.Etcd.WithAsync(
         Voter,
         async etcd =>

@@ -21,7 +21,8 @@ internal sealed record TransactionRows(byte[] Old, byte[] Version, byte[] New)
     public static CopyReader Reader(ZabbixSchema schema, params IEnumerable<string> valueTables) => new(
         $"{TableKinds.Searched(schema)} OR relname = ANY ('{{{string.Join(',', valueTables)}}}')",
         $"SELECT {schema.Oid} AS namespace, {SqlText.Literal(ZabbixContent.AdmitOwner)} AS admit, "
-            + $"{SqlText.Literal($"the database {ZabbixContent.NotThere}")} AS missing \\gset\n{s_logIn}");
+            + SqlText.Literal($"the database {ZabbixContent.NotThere} {ZabbixContent.MissingCode}")
+            + $" AS missing \\gset\n{s_logIn}");
 
     /// <summary>Sets psql's variable <c>found</c>. The schema may have had another name then.</summary>
     public static string Find(ZabbixSchema schema, uint xid) =>

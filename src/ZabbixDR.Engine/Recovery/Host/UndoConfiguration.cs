@@ -115,7 +115,8 @@ internal sealed class UndoConfiguration
                     .ConfigureAwait(false);
             }
             catch (DrException failure)
-                when (attempt < MostAttempts && failure.Message.Contains("deadlock detected", StringComparison.Ordinal))
+                when (attempt < MostAttempts
+                    && failure.ProgramError.Contains("deadlock detected", StringComparison.Ordinal))
             {
                 operation.Messages?.Report(new OperationMessage(IsWarning: false, failure.Finding));
             }

@@ -150,24 +150,23 @@ public sealed record PointInTimeRequest(
             damage is null ? failure : failure.WithOnly(damage.Finding),
             next is null
                 ? null
-                : new(next.CommandLine(), damage!.Loses, canServe) { IsOnlyWay = early is not null });
+                : new(next.Command(), damage!.Loses, canServe) { IsOnlyWay = early is not null });
     }
 
-    private string CommandLine() => NewAttempt.Line(
-        "Restore-PgPointInTime",
-        Target.Value is null ? ($"{Target.Kind}", true) : ($"Target{Target.Kind}", Target.Value),
-        ("Exclusive", Target.IsExclusive),
-        ("TargetTimeline", Timeline),
-        ("BackupSet", Set),
-        (nameof(Repository), Repository),
-        (nameof(Node), Node),
-        (nameof(Fenced), Fenced),
-        (nameof(StopFirst), StopFirst),
-        (nameof(InPlace), InPlace),
-        (nameof(HoldAlerts), HoldAlerts),
-        (nameof(SuspendRetention), SuspendRetention),
-        (nameof(LeaveZabbixStopped), LeaveZabbixStopped),
-        (nameof(KeepHistory), KeepHistory),
-        ("ExcludeItem", ExcludedItems),
-        (nameof(StopAtWalGap), StopAtWalGap));
+    private CmdletCall Command() => new CmdletCall("Restore-PgPointInTime")
+        .With(Target.Value is null ? $"{Target.Kind}" : $"Target{Target.Kind}", (object?)Target.Value ?? true)
+        .With("Exclusive", Target.IsExclusive)
+        .With("TargetTimeline", Timeline)
+        .With("BackupSet", Set)
+        .With(nameof(Repository), Repository)
+        .With(nameof(Node), Node)
+        .With(nameof(Fenced), Fenced)
+        .With(nameof(StopFirst), StopFirst)
+        .With(nameof(InPlace), InPlace)
+        .With(nameof(HoldAlerts), HoldAlerts)
+        .With(nameof(SuspendRetention), SuspendRetention)
+        .With(nameof(LeaveZabbixStopped), LeaveZabbixStopped)
+        .With(nameof(KeepHistory), KeepHistory)
+        .With("ExcludeItem", ExcludedItems)
+        .With(nameof(StopAtWalGap), StopAtWalGap);
 }

@@ -40,6 +40,8 @@ internal sealed record ReplaceDynamicAddresses : NodeStep
         };
     }
 
+    public override IEnumerable<string?> OtherNodes() => Voters;
+
     // Where hosts have swapped their addresses, only the kept configuration shows which state is the old one.
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {

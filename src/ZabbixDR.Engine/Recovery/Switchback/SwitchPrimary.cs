@@ -53,6 +53,8 @@ internal sealed record SwitchPrimary : NodeStep
         SyncMode = mode,
     };
 
+    public override IEnumerable<string?> OtherNodes() => [CandidateNode];
+
     public override IEnumerable<Prerequisite> Needs() => [new PatroniLoginNeeded(Node!)];
 
     public override IEnumerable<AwaitedService> Awaits() =>

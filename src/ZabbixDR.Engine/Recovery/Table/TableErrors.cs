@@ -27,7 +27,7 @@ internal static class TableErrors
         $"Restoring {request.FullName}",
         $"there is no schema {SqlText.Identifier(request.Schema)}",
         "Create the schema first. If a dot is a part of the table's name, put the name in double quotes: "
-            + $"'{request.WithoutSchema.Table.Replace("'", "''", StringComparison.Ordinal)}'. {NothingChanged}");
+            + $"{PowerShellText.Quote(request.WithoutSchema.Table)}. {NothingChanged}");
 
     /// <error>The name of the table or its schema is longer than 63 bytes.</error>
     public static DrException TableNameTooLong(string name) => DrException.Of(

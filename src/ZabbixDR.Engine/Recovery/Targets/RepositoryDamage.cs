@@ -23,7 +23,7 @@ internal sealed partial record RepositoryDamage(string Finding, PgBackRestBackup
     {
         target = path.At is { } commit ? RecoveryTarget.To(commit, exclusive: true) : target;
         var failed = new RecoverySearch(target, path.Set.Label, path.Set.Repository, path.Timeline);
-        return await FindAsync(deployment, failed, failure.CameBack, cancellation).ConfigureAwait(false) switch
+        return await FindAsync(deployment, failed, failure, cancellation).ConfigureAwait(false) switch
         {
             { Other: { } set } damage => failure.WithOnly(
                 $"{damage.Finding} Repeat the command with: -BackupSet {set.Label} -Repository {set.Repository}"),
@@ -35,12 +35,13 @@ internal sealed partial record RepositoryDamage(string Finding, PgBackRestBackup
     /// <summary>Reads all repositories again. Returns null if the failure is not of a repository.</summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="failed">The search, with the set and the repository that have failed.</param>
-    /// <param name="error">The text of the failure.</param>
+    /// <param name="failure">The failure.</param>
     /// <param name="cancellation">Ends the reading.</param>
     public static async Task<RepositoryDamage?> FindAsync(
-        DeploymentSession deployment, RecoverySearch failed, string error, CancellationToken cancellation)
+        DeploymentSession deployment, RecoverySearch failed, DrException failure, CancellationToken cancellation)
     {
-        var segment = UnreadableSegment.In(error);
+        var segment = failure.Cause as UnreadableSegment;
+        var error = segment?.Reason ?? failure.ProgramError;
         if (OfDisk().IsMatch(error) || (segment is null && !OfRepository().IsMatch(error)))
         {
             return null;
@@ -56,13 +57,13 @@ internal sealed partial record RepositoryDamage(string Finding, PgBackRestBackup
             read = segment is null ? read : read.Without(failed.Repository!.Value, segment);
             var windows = await ReadRecoveryWindows.ComputeAsync(deployment, read, [], null, cancellation)
                 .ConfigureAwait(false);
-            return Of(windows, failed, error);
+            return Of(windows, failed, error, segment);
         }
     }
 
-    internal static RepositoryDamage Of(RecoveryWindows windows, RecoverySearch failed, string error)
+    internal static RepositoryDamage Of(
+        RecoveryWindows windows, RecoverySearch failed, string error, UnreadableSegment? segment = null)
     {
-        var segment = UnreadableSegment.In(error);
         var own = windows.Backups.FirstOrDefault(set => (set.Label, set.Repository) == (failed.Set, failed.Repository));
         var any = failed with { Set = null, Repository = null, StopsAtGap = failed.StopsAtGap && segment is null };
         var followed = new ChooseRecoveryPath(windows, any, null).Followed;

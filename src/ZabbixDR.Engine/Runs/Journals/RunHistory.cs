@@ -1,6 +1,5 @@
 using System.Text.Json;
 using ZabbixDR.Engine.Runs.Leftovers;
-using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Runs.Journals;
@@ -248,7 +247,7 @@ internal sealed class RunHistory
     {
         var remedy = _lines.Exists(line => line.Event == JournalEvent.Begun)
             ? "If that machine is lost, read the plan in a copy. If it is correct, put the copy on the other nodes too."
-            : $"The run has not begun any step. To abandon it: {LockErrors.Abandon(Plan.Id)}";
+            : $"The run has not begun any step. To abandon it: {RunCommands.Abandon(Plan.Id)}";
         return DrException.Of(
             DrErrorKind.Precondition,
             strangers[0],

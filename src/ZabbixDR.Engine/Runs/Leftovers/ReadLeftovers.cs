@@ -143,7 +143,7 @@ internal static class ReadLeftovers
             found = found with { Loss = loss };
         }
 
-        if (options.Undo is null || options is { Resume: not null, KeepsFailing: false })
+        if (options.Undo is null || options is { Resume: not null, IsResumeInVain: false })
         {
             return found;
         }

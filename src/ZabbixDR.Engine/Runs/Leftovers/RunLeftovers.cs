@@ -32,6 +32,9 @@ internal sealed record RunLeftovers
     /// <summary>etcd's unit, if etcd is known to have no quorum.</summary>
     public string? EtcdWithoutQuorum { get; init; }
 
+    /// <summary>A node that is known to have a full disk. A step that keeps failing may succeed with space.</summary>
+    public string? FullNode { get; init; }
+
     /// <summary>What the run with the lock would lose now. Only advice reads it.</summary>
     public ResumeLoss? Loss { get; init; }
 

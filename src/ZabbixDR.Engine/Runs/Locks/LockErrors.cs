@@ -15,10 +15,6 @@ internal static class LockErrors
 
     /// <summary>The remedy for a command that meets a lock. Only the journals tell how its run can go on.</summary>
     public static string WaitFor(string? run) =>
-        $"Wait until that run ends. {$"Get-DrRun {run}".TrimEnd()} shows its progress. If it has stopped, "
+        $"Wait until that run ends. {RunCommands.Show(run)} shows its progress. If it has stopped, "
             + "Get-DrScenario tells whether to resume, undo or abandon it.";
-
-    /// <summary>The command that abandons a run.</summary>
-    /// <param name="run">The run's id; null for whichever holds the lock.</param>
-    public static string Abandon(string? run) => SafeName.Is(run ?? "") ? $"Stop-DrRun {run}" : "Stop-DrRun";
 }

@@ -66,10 +66,10 @@ public abstract record RecoveryRequest : DrPlanRequest
         Task.FromResult<ResumeLoss?>(null);
 
     /// <summary>
-    /// The arguments of Restore-EtcdSnapshot that repeat the run, if it has left these members with the data of
-    /// different clusters; null otherwise.
+    /// The command that repeats the run, if it has left these members with the data of different clusters; null
+    /// otherwise.
     /// </summary>
-    internal virtual string? RepeatIfEtcdIsMixed(RunHistory history, Func<string, bool> answers) => null;
+    internal virtual CmdletCall? RepeatIfEtcdIsMixed(RunHistory history, Func<string, bool> answers) => null;
 
     /// <summary>Adds to the failure of a step what is left, and finds the recovery that uses it.</summary>
     internal virtual Task<(DrException Failure, NewAttempt? Instead)> ExplainAsync(

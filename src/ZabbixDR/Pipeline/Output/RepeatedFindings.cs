@@ -4,42 +4,39 @@ namespace ZabbixDR.Pipeline.Output;
 
 /// <summary>
 /// The findings that one table has shown. PowerShell prints at least one line for each object, so a repeated cause
-/// becomes a short reference. Results from a job or a file are only text, so the text must tell the cause.
+/// becomes a short reference. Results from a job or a file have only the name of their cause.
 /// </summary>
-public sealed partial class RepeatedFindings
+public sealed class RepeatedFindings
 {
     private readonly Dictionary<string, (string Id, string Node)> _first = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (string Id, bool IsSilent)> _withoutSsh = new(StringComparer.Ordinal);
 
-    /// <summary>Notes a finding. Returns whether it says why there is no SSH login on its node.</summary>
-    public bool Note(string id, string node, string finding)
+    /// <summary>Notes a result. Returns whether it says why there is no SSH login on its node.</summary>
+    public bool Note(string id, string node, string? cause, string? causeNode = null)
     {
-        if (SshFailure(node, finding) is not { } failure)
+        if (causeNode != node || cause is not (nameof(CheckCause.NodeUnreachable) or nameof(CheckCause.LoginFailed)))
         {
             return false;
         }
 
-        _withoutSsh.TryAdd(node, (id, failure.Groups["silent"].Success));
+        _withoutSsh.TryAdd(node, (id, cause == nameof(CheckCause.NodeUnreachable)));
         return true;
     }
 
-    /// <summary>The noted node that is the only cause of a finding; null if it has another cause.</summary>
-    public string? MissedNode(string node, string finding)
-    {
+    /// <summary>The noted node that is the only cause of a result; null if it has another cause.</summary>
+    public string? MissedNode(string? cause, string? causeNode) =>
         // A service that is silent on a host that answers is a finding of its own.
-        var isOwn = _withoutSsh.TryGetValue(node, out var noted)
-            && (SshFailure(node, finding) is not null || finding == "the node cannot be reached"
-                || (noted.IsSilent && NoConnection().Match(finding).Groups["node"].Value == node));
-        var missed = isOwn ? node : NotTried().Match(finding).Groups["node"].Value;
-        return _withoutSsh.ContainsKey(missed) ? missed : null;
-    }
+        _withoutSsh.TryGetValue(causeNode ?? "", out var noted)
+        && (noted.IsSilent || cause != nameof(CheckCause.ServiceUnreachable))
+            ? causeNode
+            : null;
 
     /// <summary>A text with &lt;node&gt; in the place of the node's name.</summary>
     public static string WithoutNode(string node, string text) => string.IsNullOrEmpty(node)
         ? text
         : Regex.Replace(text, $@"(?<![\w-]){Regex.Escape(node)}(?![\w-])", "<node>");
 
-    internal string Shorten(string status, string id, string node, string finding, string text)
+    internal string Shorten(string status, string id, string node, (string? Name, string? Node) cause, string text)
     {
         // A script may poll a check. A reference must not point to a finding that a later row has replaced.
         if (status is nameof(CheckStatus.Pass) or nameof(CheckStatus.Skipped))
@@ -49,8 +46,8 @@ public sealed partial class RepeatedFindings
         }
 
         // A script may print the same checks again, hours later. Their first row is then whole again.
-        var isFirst = Note(id, node, finding) && _withoutSsh[node].Id == id;
-        if (!isFirst && status == nameof(CheckStatus.Error) && MissedNode(node, finding) is { } missed)
+        var isFirst = Note(id, node, cause.Name, cause.Node) && _withoutSsh[node].Id == id;
+        if (!isFirst && status == nameof(CheckStatus.Error) && MissedNode(cause.Name, cause.Node) is { } missed)
         {
             var state = _withoutSsh[missed].IsSilent ? "unreachable" : "no login";
             return missed == node ? $"{state}: see above" : $"{missed}: {state}";
@@ -68,18 +65,4 @@ public sealed partial class RepeatedFindings
             var first => $"as {first.Id}{(first.Node.Length > 0 ? $" on {first.Node}" : "")}",
         };
     }
-
-    private static Match? SshFailure(string node, string finding) =>
-        OfSsh().Matches(finding) is [var only] && only.Groups["node"].Value == node ? only : null;
-
-    [GeneratedRegex(
-        @"((?<silent>Connecting to \S+ port \d+)|Logging in as|Verifying the host key) "
-            + @".*?\bon (?<node>\S+) failed: ")]
-    private static partial Regex OfSsh();
-
-    [GeneratedRegex(@"\bon (?<node>\S+) failed: (No route to host|no connection within)")]
-    private static partial Regex NoConnection();
-
-    [GeneratedRegex(@"could not be tried: (?<node>\S+) does not answer\z")]
-    private static partial Regex NotTried();
 }

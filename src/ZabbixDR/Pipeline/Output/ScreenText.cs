@@ -47,7 +47,7 @@ public static partial class ScreenText
         var findings = Interlocked.Exchange(ref s_findings, null);
         return findings is null || Of("IsAccepted") == bool.TrueString
             ? text
-            : findings.Shorten(Of("Status"), Of("Id"), Of("Node"), Of("Finding"), text);
+            : findings.Shorten(Of("Status"), Of("Id"), Of("Node"), (Of("Cause"), Of("CauseNode")), text);
 
         string Of(string name) => $"{check.Properties[name]?.Value}";
     }
@@ -56,7 +56,7 @@ public static partial class ScreenText
     public static string Once(string node, string address, string reason)
     {
         var general = RepeatedFindings.WithoutNode(address, reason);
-        var shown = Interlocked.Exchange(ref s_findings, null)?.Shorten("", "", node, "", general);
+        var shown = Interlocked.Exchange(ref s_findings, null)?.Shorten("", "", node, default, general);
         return shown is null || shown == general ? reason : shown;
     }
 

@@ -33,7 +33,7 @@ public sealed class RepositoryDamageTests
         var segment = Damaged(number);
         var windows = await _cluster.ReadAsync(damaged: segment);
 
-        var damage = RepositoryDamage.Of(windows, Failed(Tuesday), $"{segment}");
+        var damage = RepositoryDamage.Of(windows, Failed(Tuesday), segment.Reason, segment);
 
         Assert.Equal((null, ArchivedCluster.At(number - 1)), (damage.Other, damage.Gap!.UpperEdge));
         Assert.Contains($"{segment}", new ChooseRecoveryPath(windows, Failed(Tuesday), null).Choose().Reason);
@@ -47,7 +47,7 @@ public sealed class RepositoryDamageTests
         var cluster = Filled(new() { LostInSecond = lacksEnd ? [new(1, 9), new(1, 10)] : [] });
 
         var windows = await cluster.ReadAsync(damaged: Damaged(9));
-        var damage = RepositoryDamage.Of(windows, Failed(Tuesday), $"{Damaged(9)}");
+        var damage = RepositoryDamage.Of(windows, Failed(Tuesday), Damaged(9).Reason, Damaged(9));
 
         Assert.Equal((advised, lacksEnd), (damage.Other?.Repository, damage.Gap is not null));
     }
@@ -89,14 +89,14 @@ public sealed class RepositoryDamageTests
         ]);
 
         Assert.EndsWith($"{error})", log.Fatal);
-        Assert.Equal(isDamage, UnreadableSegment.In(log.Fatal!)!.IsDamaged);
+        Assert.Equal(isDamage, Assert.IsType<UnreadableSegment>(log.Cause).IsDamaged);
     }
 
     [Fact]
     public void The_advised_rebuild_keeps_its_parameters_as_text() => Assert.Equal(
         "Restore-DrCluster -Node '01' -TargetTime '1970-01-01 00:00:00.000000+00' -ArchivePath '/o''neil/$a'",
         new ClusterRestoreRequest("01", null) { Time = DateTimeOffset.UnixEpoch, ArchivePath = "/o'neil/$a" }
-            .CommandLine());
+            .Command().ToString());
 
     private static ArchivedCluster Filled(ArchivedCluster cluster) => cluster.Write(1, 1, 1, 10)
         .Set(Old, 1, 1, 0).Set(New, 1, 4, 3).Set(Monday, 1, 5, 4, builtOn: New).Set(Tuesday, 1, 6, 5, builtOn: New);

@@ -66,7 +66,10 @@ internal sealed record DrillReport(DrillScript Script, CopyOutput Output, UnitRe
         var set = Script.Path.Set;
         return Output.HasEnded(CopyOutput.Restore)
             ? Check(PgDrillSubject.Restore, CheckStatus.Pass, $"{set.Label}, {ByteSize.ToText(set.DatabaseSize)}")
-            : Check(PgDrillSubject.Restore, CheckStatus.Fail, WhyIncomplete(Output.RestoreError));
+            : Check(PgDrillSubject.Restore, CheckStatus.Fail, WhyIncomplete(Output.RestoreError)) with
+            {
+                ProgramError = Output.RestoreError,
+            };
     }
 
     private DrCheck Target()
@@ -79,10 +82,11 @@ internal sealed record DrillReport(DrillScript Script, CopyOutput Output, UnitRe
         var log = Output.Log;
         var isRecovered = Output.HasEnded(CopyOutput.Recover);
         var isReached = isRecovered && log.HasReached(Script.Target);
+        var error = isRecovered ? null : Output.DiskFull ?? log.Fatal ?? Output.LogTail;
         string finding;
         if (!isRecovered)
         {
-            finding = WhyIncomplete(Output.DiskFull ?? log.Fatal ?? Output.LogTail);
+            finding = WhyIncomplete(error);
         }
         else if (log.Stop is { } stop)
         {
@@ -95,7 +99,8 @@ internal sealed record DrillReport(DrillScript Script, CopyOutput Output, UnitRe
             finding = isReached ? EndOfWal : $"recovered to {EndOfWal}, past the target";
         }
 
-        return Check(PgDrillSubject.Target, isReached ? CheckStatus.Pass : CheckStatus.Fail, finding);
+        var status = isReached ? CheckStatus.Pass : CheckStatus.Fail;
+        return Check(PgDrillSubject.Target, status, finding) with { ProgramError = error };
     }
 
     private DrCheck Zabbix()

@@ -24,6 +24,7 @@ public sealed class RunDrill
     private readonly DeploymentSession _deployment;
     private readonly DrillScript _script;
     private readonly DrillEstimate _estimate;
+    private CopyOutput? _output;
     private readonly IReadOnlyList<string> _unreadRepositories;
 
     private RunDrill(DeploymentSession deployment, DrillScript script, RecoveryWindows windows)
@@ -99,7 +100,7 @@ public sealed class RunDrill
 
         var changing = await _deployment.Nodes.ChangingAsync(Node, permit, cancellation).ConfigureAwait(false);
         var started = Clock.Now;
-        var output = new CopyOutput(progress, messages);
+        var output = _output = new CopyOutput(progress, messages);
         try
         {
             // Holds the lock only during the start: a drill must not delay a real recovery.
@@ -148,30 +149,34 @@ public sealed class RunDrill
             drill.Node,
             $"Recovering {drill.Set} to {drill.Target} in a drill",
             findings,
-            RemedyFor(drill.Checks));
+            RemedyFor(drill.Checks)).OfProgram(ProgramErrorOf(drill.Checks));
     }
 
     /// <summary>The advice for the checks of a drill that did not pass.</summary>
-    internal static string RemedyFor(IEnumerable<DrCheck> checks)
-    {
-        var failed = checks.Where(check => check.Status == CheckStatus.Fail).ToList();
-        bool Says(string words) => failed.Exists(check => check.Finding.Contains(words, StringComparison.Ordinal));
-        return failed switch
+    internal static string RemedyFor(IEnumerable<DrCheck> checks) =>
+        checks.Where(check => check.Status == CheckStatus.Fail).ToList() switch
         {
-            _ when s_tablespace.Any(Says) =>
-                "The backup is older than this tablespace, and a drill must not write into it. Take a new backup.",
-            _ when Says("sftp error [4]") =>
-                "pgBackRest may have reached the SFTP server's limit of open files. Raise it. Or set bundle: true for "
-                + "the repository, run Install-PgBackRestConfiguration, and take a full backup.",
-
             // pgBackRest has verified each file of the restore, so the damage is older than the backup.
             [{ Id: "drill.amcheck" }] =>
                 "The backup was restored, so the database in use may have the same damage: run pg_amcheck on the "
                 + "primary, and Test-DrReadiness cluster.collation. REINDEX the damaged indexes, and take a full "
                 + "backup. If the primary is undamaged, compare glibc and ICU there and on the drill's node.",
-            _ => "Rely only on the other backup sets until the cause is found: see Test-PgBackRestRepository -Full.",
+            _ => RemedyFor(ProgramErrorOf(checks)),
         };
-    }
+
+    /// <summary>The advice for what pgBackRest or PostgreSQL has reported in a drill or a copy.</summary>
+    internal static string RemedyFor(string error) => error switch
+    {
+        _ when s_tablespace.Any(words => error.Contains(words, StringComparison.Ordinal)) =>
+            "The backup is older than this tablespace, and a drill must not write into it. Take a new backup.",
+        _ when error.Contains("sftp error [4]", StringComparison.Ordinal) =>
+            "pgBackRest may have reached the SFTP server's limit of open files. Raise it. Or set bundle: true for "
+            + "the repository, run Install-PgBackRestConfiguration, and take a full backup.",
+        _ => "Rely only on the other backup sets until the cause is found: see Test-PgBackRestRepository -Full.",
+    };
+
+    private static string ProgramErrorOf(IEnumerable<DrCheck> checks) =>
+        string.Join('\n', checks.Select(check => check.ProgramError).OfType<string>());
 
     private async Task<UnitReading> FollowAsync(
         INode node, CopyOutput output, IProgress<OperationMessage>? messages, CancellationToken cancellation)
@@ -220,8 +225,11 @@ public sealed class RunDrill
     }
 
     /// <summary><see cref="RestoreDrillFailed"/>, with another backup set if the repository is damaged.</summary>
-    public Task<DrException> ExplainAsync(PgRestoreDrill drill, CancellationToken cancellation) => RepositoryDamage
-        .ExplainCopyAsync(_deployment, _script.Path, _script.Target, RestoreDrillFailed(drill), cancellation);
+    public Task<DrException> ExplainAsync(PgRestoreDrill drill, CancellationToken cancellation)
+    {
+        var failure = RestoreDrillFailed(drill).CausedBy(_output?.Log.Cause);
+        return RepositoryDamage.ExplainCopyAsync(_deployment, _script.Path, _script.Target, failure, cancellation);
+    }
 
     private static void Warn(IProgress<OperationMessage>? messages, string text) =>
         messages?.Report(new OperationMessage(IsWarning: true, text));

@@ -38,6 +38,8 @@ internal sealed record CopySeed : CopyToMember
         User = to.Config.User,
     };
 
+    public override IEnumerable<string?> OtherNodes() => [From];
+
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         // The data has password hashes, so no file may be left on this machine.

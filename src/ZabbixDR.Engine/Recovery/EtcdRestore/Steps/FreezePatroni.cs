@@ -47,6 +47,8 @@ internal sealed record FreezePatroni : NodeStep, IAffectsHealthCheck
         First = (first ?? patroni).Node.Name,
     };
 
+    public override IEnumerable<string?> OtherNodes() => [First];
+
     public override string Caution() =>
         "Patroni is frozen until etcd is back, and answers no health check. A load balancer that asks it, such as "
         + "HAProxy on /primary, drops the primary meanwhile: Zabbix then has no database. Direct connections continue. "

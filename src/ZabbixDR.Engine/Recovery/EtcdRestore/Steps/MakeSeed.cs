@@ -103,6 +103,8 @@ internal sealed record MakeSeed : NodeStep
         };
     }
 
+    public override IEnumerable<string?> OtherNodes() => [First];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         if (await NodeFiles.StatAsync(Seen, Copy, cancellation).ConfigureAwait(false) is not { } file)

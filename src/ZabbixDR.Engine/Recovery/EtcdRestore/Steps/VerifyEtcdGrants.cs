@@ -26,6 +26,8 @@ internal sealed record VerifyEtcdGrants : RunStep
         Grants = [.. grants],
     };
 
+    public override IEnumerable<string?> OtherNodes() => [Member];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var (_, found) = await Deployment.Etcd

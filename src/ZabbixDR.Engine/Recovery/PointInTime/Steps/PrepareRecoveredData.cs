@@ -48,6 +48,8 @@ internal sealed record PrepareRecoveredData : StandaloneServerStep
             Primary = primary?.Name,
         };
 
+    public override IEnumerable<string?> OtherNodes() => [Primary];
+
     public override Task<StepState> LookAsync(CancellationToken cancellation) => Task.FromResult(_look);
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)

@@ -27,6 +27,8 @@ internal sealed record PutConfigurationBack : NodeStep
         File = saved.File,
     };
 
+    public override IEnumerable<string?> OtherNodes() => Voters;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         await AskAsync(cancellation).ConfigureAwait(false) is { HasKey: true }
             ? StepState.Done("etcd has the configuration")

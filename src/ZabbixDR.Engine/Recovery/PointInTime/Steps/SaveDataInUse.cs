@@ -34,6 +34,8 @@ internal sealed record SaveDataInUse : NodeStep
         Run = server.Run,
     };
 
+    public override IEnumerable<string?> OtherNodes() => [Primary];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var path = DataSurvey.FileOf(Run).Path;

@@ -53,6 +53,8 @@ internal sealed record SavePatroniConfiguration : NodeStep
         };
     }
 
+    public override IEnumerable<string?> OtherNodes() => [Member, .. Others];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var text = await NodeFiles.ReadTextAsync(Seen, File, cancellation).ConfigureAwait(false);

@@ -36,6 +36,8 @@ internal sealed record VerifyServersStopped : RunStep
             IReadOnlyList<string> (server) => [$"{server.BinDirectory}/pg_controldata", "-D", server.DataDirectory]),
     };
 
+    public override IEnumerable<string?> OtherNodes() => Units.Keys;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var answers = await Task.WhenAll(Units.Select(one => RequireStoppedAsync(one.Key, one.Value, cancellation)))

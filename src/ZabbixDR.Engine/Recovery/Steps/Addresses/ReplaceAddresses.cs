@@ -62,6 +62,8 @@ internal sealed record ReplaceAddresses : NodeStep
             Primary = primary?.Name,
         };
 
+    public override IEnumerable<string?> OtherNodes() => [Primary];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         await NodeFiles.StatAsync(Seen, Mark, cancellation, user: null).ConfigureAwait(false) is null
             ? StepState.NotDone("the files are not edited yet")

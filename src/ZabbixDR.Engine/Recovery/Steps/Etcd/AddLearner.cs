@@ -27,6 +27,8 @@ internal sealed record AddLearner : RunStep
     /// <summary>The peer URL, which identifies the member. It has no name before it starts.</summary>
     public static string UrlOf(MemberToRejoin member) => member.Config.PeerUrls.Split(',')[0].Trim();
 
+    public override IEnumerable<string?> OtherNodes() => Voters;
+
     public override IEnumerable<Prerequisite> Needs() => [new EtcdLoginNeeded(Voters[0])];
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)

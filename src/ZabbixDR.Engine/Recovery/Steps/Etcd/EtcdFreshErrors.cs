@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
-using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
 
@@ -109,6 +109,7 @@ internal static class EtcdFreshErrors
         $"Comparing {key} with its value from before the run",
         found,
         "Patroni runs, and PostgreSQL takes writes. "
-            + $"If somebody has changed the configuration on purpose, abandon the run with {LockErrors.Abandon(null)}. "
+            + $"If somebody has changed the configuration on purpose, "
+            + $"abandon the run with {RunCommands.Abandon(null)}. "
             + "Otherwise correct it with patronictl edit-config, and continue with Resume-DrRun.");
 }

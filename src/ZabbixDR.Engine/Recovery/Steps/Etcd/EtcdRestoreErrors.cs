@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
-using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
 
@@ -89,5 +89,5 @@ internal static class EtcdRestoreErrors
         $"{found}; the plan makes {first} the leader",
         advice ?? "Roll the run back, and start again. "
             + "The undo makes the server that takes writes now the leader, or else the one with the newest data. "
-            + $"If this run is an undo itself, abandon it with {LockErrors.Abandon(null)}, and start another.");
+            + $"If this run is an undo itself, abandon it with {RunCommands.Abandon(null)}, and start another.");
 }

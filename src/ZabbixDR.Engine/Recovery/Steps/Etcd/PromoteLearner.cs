@@ -31,6 +31,8 @@ internal sealed record PromoteLearner : RunStep
         Member = member.Node.Name,
     };
 
+    public override IEnumerable<string?> OtherNodes() => Leaders;
+
     public override IEnumerable<AwaitedService> Awaits() => [new(Member, NodeRole.Etcd)];
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)

@@ -27,6 +27,8 @@ internal sealed record RemoveLostMember : RunStep
         Member = member.Id,
     };
 
+    public override IEnumerable<string?> OtherNodes() => Voters;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var members = await OnLeaderAsync(

@@ -46,6 +46,8 @@ internal sealed record WaitForEtcd : RunStep
         };
     }
 
+    public override IEnumerable<string?> OtherNodes() => Members;
+
     public override IEnumerable<AwaitedService> Awaits() =>
         Members.Select(member => new AwaitedService(member, NodeRole.Etcd));
 

@@ -37,6 +37,8 @@ internal sealed record TrustNewHostKeys : RunStep
         };
     }
 
+    public override IEnumerable<string?> OtherNodes() => Hosts;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         await VisitAsync(replace: false, cancellation).ConfigureAwait(false) is [_, ..] open
             ? StepState.Incomplete(string.Join("; ", open))

@@ -44,6 +44,8 @@ internal sealed record AdvanceIds : StandaloneServerStep
         IsSecond = true,
     };
 
+    public override IEnumerable<string?> OtherNodes() => [Primary];
+
     public override Task<StepState> LookAsync(CancellationToken cancellation) => Task.FromResult(_look);
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)

@@ -51,6 +51,8 @@ internal sealed record SetServicePasswords : StandaloneServerStep
         OnlyVerifies = true,
     };
 
+    public override IEnumerable<string?> OtherNodes() => [.. PatroniNodes, .. ZabbixNodes];
+
     public override Task<StepState> LookAsync(CancellationToken cancellation) =>
         Task.FromResult(_done ?? StepState.NotDone("the passwords were not compared yet"));
 

@@ -28,6 +28,8 @@ internal sealed record DeleteLeaderKey : RunStep
         Key = key,
     };
 
+    public override IEnumerable<string?> OtherNodes() => [Member];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var leader = await Deployment.Etcd

@@ -41,6 +41,8 @@ internal sealed record VerifyNoOtherLeader : RunStep
         StopsPrimary = true,
     };
 
+    public override IEnumerable<string?> OtherNodes() => [Recovered, .. Voters];
+
     public override bool GuardsPrimary() => true;
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)

@@ -26,6 +26,8 @@ internal sealed record VerifyPatroniConfiguration : RunStep
         Configuration = configuration.Digest,
     };
 
+    public override IEnumerable<string?> OtherNodes() => [Member];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var found = await ConfigurationToKeep.ReadAsync(Deployment, Asked, cancellation).ConfigureAwait(false);

@@ -67,6 +67,8 @@ internal sealed record VerifyPrimaryUnchanged : RunStep
             Wrote = first.IsWritable,
         };
 
+    public override IEnumerable<string?> OtherNodes() => [First, .. Servers];
+
     public override IReadOnlyList<string> AcceptedPrimaries() => [First];
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)

@@ -7,7 +7,6 @@ using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Fences;
-using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Topology;
 
@@ -23,7 +22,7 @@ internal sealed record WaitForPatroniLeader : RunStep
     public static readonly string WhyNoLeader = "The logs of Patroni and PostgreSQL say why. "
         + "If one has 'is not a child of this server's history' or waits for WAL again and again, "
         + "another site continued without this one: start that site. If it is permanently lost, "
-        + $"abandon this run with {LockErrors.Abandon(null)}. "
+        + $"abandon this run with {RunCommands.Abandon(null)}. "
         + "Get-DrScenario then has the command that recovers its data from the "
         + "archive.";
 
@@ -76,6 +75,8 @@ internal sealed record WaitForPatroniLeader : RunStep
             Write = [.. write],
         };
     }
+
+    public override IEnumerable<string?> OtherNodes() => [Voter];
 
     public override IEnumerable<AwaitedService> Awaits() => ServerNames().Where(RunNodes.IsReached)
         .Select(server => new AwaitedService(server, NodeRole.Postgres, HasAlternative: true) { IsPromoted = true });

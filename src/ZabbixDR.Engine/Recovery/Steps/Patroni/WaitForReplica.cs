@@ -49,6 +49,8 @@ internal sealed record WaitForReplica : NodeStep
         Primary = primary.Name,
     };
 
+    public override IEnumerable<string?> OtherNodes() => [Primary];
+
     public override IEnumerable<Prerequisite> Needs() => [new PatroniLoginNeeded(Node!) { IsOptional = true }];
 
     public override IEnumerable<AwaitedService> Awaits() => [new(Node!, NodeRole.Postgres)];

@@ -38,6 +38,8 @@ internal sealed record CommitTestMessage : RunStep
         Statement = [.. Arguments(postgres, run)],
     };
 
+    public override IEnumerable<string?> OtherNodes() => Servers;
+
     public override IEnumerable<Prerequisite> Needs() =>
         Servers.Select(server => new PsqlLoginNeeded(server) { IsOptional = true });
 

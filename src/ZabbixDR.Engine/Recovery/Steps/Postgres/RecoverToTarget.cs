@@ -20,7 +20,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 /// </summary>
 internal sealed record RecoverToTarget : StandaloneServerStep
 {
-    public const string EndedEarly = ". PostgreSQL has ended the recovery there, so this run cannot get further";
+    private const string EndedEarly = ". PostgreSQL has ended the recovery there, so this run cannot get further";
 
     private const int FirstWithPrefetch = 15;
 
@@ -66,7 +66,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
 
     /// <summary>The plan's timeline, if the data has left it too early. The new one is not the cluster's.</summary>
     public static int? TimelineLeftEarly(DrPlan plan, DrException failure) =>
-        failure.CameBack.EndsWith(EndedEarly, StringComparison.Ordinal)
+        failure.Cause is UnreadableSegment { HasEndedRecovery: true }
             ? int.Parse(plan.Observed.First(fact => fact.Name == "timeline").Value, CultureInfo.InvariantCulture)
             : null;
 
@@ -129,7 +129,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
                 var mark = AsOwner.Script("mark \"$1\"", MarkOf(unreadable.Name));
                 await (unreadable.IsDamaged ? Changed.RunAsync(mark, cancellation) : Task.CompletedTask)
                     .ConfigureAwait(false);
-                throw RecoveryFailed(unreadable, unreadable.IsDamaged ? EndedEarly : "");
+                throw RecoveryFailed(unreadable with { HasEndedRecovery = unreadable.IsDamaged });
             }
 
             messages?.Report(new(IsWarning: true, $"In the archive, {unreadable}. Recovered: {Describe(log)}."));
@@ -197,8 +197,12 @@ internal sealed record RecoverToTarget : StandaloneServerStep
 
     private string MarkOf(string segment) => $"{RunJournals.NodeFolder}/{Server.Run}.ended-at-{segment}";
 
-    private DrException RecoveryFailed(UnreadableSegment segment, string end = "") => DrException.Of(
-        DrErrorKind.InvalidData, Node, What, PgBackRestErrors.Printable($"{segment}{end}"), "This data is not in use.");
+    private DrException RecoveryFailed(UnreadableSegment segment) => DrException.Of(
+        DrErrorKind.InvalidData,
+        Node,
+        What,
+        PgBackRestErrors.Printable($"{segment}{(segment.HasEndedRecovery ? EndedEarly : "")}"),
+        "This data is not in use.").CausedBy(segment);
 
     // The latest state is where the old primary ended.
     private async Task<string?> FindMissingWalAsync(RecoveryLog log, CancellationToken cancellation)
@@ -280,7 +284,8 @@ internal sealed record RecoverToTarget : StandaloneServerStep
             log.Fatal == RecoveryLog.LimitTooLow
                 ? "A setting such as max_connections was higher at that time than it is now. Raise it on the cluster "
                     + "(the log names it), and resume the run."
-                : $"{old} If the target was not reached, it is after the last commit in the archive.");
+                : $"{old} If the target was not reached, it is after the last commit in the archive.")
+            .CausedBy(log.Cause);
     }
 
     /// <error>PostgreSQL did not stop at the recovery target.</error>

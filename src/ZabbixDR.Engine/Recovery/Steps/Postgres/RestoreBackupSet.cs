@@ -87,8 +87,8 @@ internal sealed record RestoreBackupSet : UnitStep
         DeploymentSession deployment, RecoverySearch search, DrException failure, CancellationToken cancellation)
     {
         var failed = search with { Set = Option("set"), Repository = Number("repo") ?? 1 };
-        return failure.Id == nameof(RestoreFailed) || UnreadableSegment.In(failure.CameBack) is not null
-            ? await RepositoryDamage.FindAsync(deployment, failed, failure.CameBack, cancellation).ConfigureAwait(false)
+        return failure.Id == nameof(RestoreFailed) || failure.Cause is UnreadableSegment
+            ? await RepositoryDamage.FindAsync(deployment, failed, failure, cancellation).ConfigureAwait(false)
             : null;
 
         int? Number(string name) => int.TryParse(Option(name), CultureInfo.InvariantCulture, out var n) ? n : null;
@@ -149,6 +149,6 @@ internal sealed record RestoreBackupSet : UnitStep
             PgBackRestErrors.IsGone(said)
                 ? "Files of the repository are missing. Check that its storage is mounted and complete. "
                     + "A resumed restore continues where it stopped."
-                : "A resumed restore continues where it stopped.");
+                : "A resumed restore continues where it stopped.").OfProgram(error);
     }
 }

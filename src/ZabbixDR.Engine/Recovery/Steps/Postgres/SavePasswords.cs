@@ -50,6 +50,8 @@ internal sealed record SavePasswords : NodeStep
         };
     }
 
+    public override IEnumerable<string?> OtherNodes() => [Primary];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         await NodeFiles.StatAsync(Seen, File, cancellation).ConfigureAwait(false) is null
             ? StepState.NotDone($"{File} does not exist")

@@ -71,5 +71,5 @@ internal abstract record StandaloneServerStep : NodeStep
         Node,
         "Starting PostgreSQL without Patroni",
         $"it ended ({state})" + (log.Fatal is { } fatal ? $": {fatal}" : ""),
-        $"Its output is in /var/lib/zabbixdr/units/{Server.Unit}/output.");
+        $"Its output is in /var/lib/zabbixdr/units/{Server.Unit}/output.").CausedBy(log.Cause);
 }

@@ -56,6 +56,8 @@ internal sealed record TakeFullBackup : UnitStep
             Repository = repository,
         };
 
+    public override IEnumerable<string?> OtherNodes() => [Primary];
+
     public override IEnumerable<Prerequisite> Needs() =>
     [
         .. base.Needs(),

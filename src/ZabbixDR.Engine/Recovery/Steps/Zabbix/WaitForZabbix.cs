@@ -51,6 +51,8 @@ internal sealed record WaitForZabbix : RunStep
         TimeLimit = s_limit,
     };
 
+    public override IEnumerable<string?> OtherNodes() => Servers.Select(server => server.Node);
+
     public override IEnumerable<AwaitedService> Awaits() =>
         Servers.Count == 0
             ? Deployment.Nodes.With(NodeRole.ZabbixServer)

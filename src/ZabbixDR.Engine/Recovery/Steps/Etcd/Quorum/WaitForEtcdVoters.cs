@@ -31,6 +31,8 @@ internal sealed record WaitForEtcdVoters : RunStep
             Revision = revision,
         };
 
+    public override IEnumerable<string?> OtherNodes() => Members;
+
     public override IEnumerable<AwaitedService> Awaits() =>
         Members.Select(member => new AwaitedService(member, NodeRole.Etcd));
 

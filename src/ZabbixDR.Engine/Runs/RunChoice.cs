@@ -1,0 +1,14 @@
+namespace ZabbixDR.Engine.Runs;
+
+/// <summary>What to do with a run that has not ended, and the command that does it.</summary>
+internal sealed record RunChoice(RunAction Action, AdvisedCommand Command);
+
+internal enum RunAction
+{
+    Resume,
+    Undo,
+    Abandon,
+
+    /// <summary>End the run, and start a recovery that avoids what it has failed at.</summary>
+    StartOver,
+}
