@@ -16,6 +16,7 @@ internal sealed class ChannelOutput : Stream
     private readonly object _sync = new();
     private readonly TaskCompletionSource<bool> _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _copied = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly int _bufferLimit;
     private byte[] _kept = [];
     private int _head;
     private int _tail;
@@ -29,9 +30,13 @@ internal sealed class ChannelOutput : Stream
     /// <param name="mark">
     /// The mark before the command's output. The mark and everything before it are removed. Null if there is no mark.
     /// </param>
-    public ChannelOutput(byte[]? mark = null)
+    /// <param name="bufferLimit">
+    /// The number of unread bytes at which a write waits. That stops all channels of the connection.
+    /// </param>
+    public ChannelOutput(byte[]? mark = null, int bufferLimit = int.MaxValue)
     {
         _mark = mark;
+        _bufferLimit = bufferLimit;
         if (mark is null)
         {
             _begun.SetResult(true);
@@ -57,6 +62,9 @@ internal sealed class ChannelOutput : Stream
         get => throw new NotSupportedException();
         set => throw new NotSupportedException();
     }
+
+    // Before the mark, nobody reads, and TryBegin limits the buffer.
+    private bool IsFull => _mark is null && _tail - _head >= _bufferLimit;
 
     /// <summary>Copies all output, past and future, to a destination. After that, nothing can be read here.</summary>
     /// <returns>Completes when the channel has ended and all is written. Fails if the destination fails.</returns>
@@ -106,7 +114,7 @@ internal sealed class ChannelOutput : Stream
     {
         lock (_sync)
         {
-            while (_isHandingOn && !_ended)
+            while ((_isHandingOn || IsFull) && !_ended)
             {
                 Monitor.Wait(_sync);
             }
@@ -219,6 +227,11 @@ internal sealed class ChannelOutput : Stream
 
     private int Take(Span<byte> buffer)
     {
+        if (IsFull)
+        {
+            Monitor.PulseAll(_sync);
+        }
+
         var count = Math.Min(buffer.Length, _tail - _head);
         _kept.AsSpan(_head, count).CopyTo(buffer);
         _head += count;

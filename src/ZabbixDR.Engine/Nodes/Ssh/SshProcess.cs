@@ -21,7 +21,11 @@ internal sealed class SshProcess : INodeProcess
     private SshProcess(SshCommand command, StartLine line)
     {
         _command = command;
-        _output = new ChannelOutput(line.OutputMark);
+
+        // Output arrives before its reader is attached, and SSH.NET renews the window whether or not anyone reads. On a
+        // busy machine, a whole stream would collect in memory meanwhile. Only the connection for streams may wait for
+        // a reader: on the others, that reader may itself wait for another command.
+        _output = new ChannelOutput(line.OutputMark, line.IsBulk ? (int)Window : int.MaxValue);
         _error = new ChannelOutput(line.ErrorMark);
         SshNetInternals.SetOutput(command, _output);
         SshNetInternals.SetError(command, _error);

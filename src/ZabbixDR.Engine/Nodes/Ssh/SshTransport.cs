@@ -121,7 +121,8 @@ internal sealed class SshTransport : INodeTransport
 
             try
             {
-                var process = await StartAsync(line, client, new(arguments), cancellation).ConfigureAwait(false);
+                var command = new StartLine(arguments) { IsBulk = use == ChannelUse.Bulk };
+                var process = await StartAsync(line, client, command, cancellation).ConfigureAwait(false);
                 await WaitForBeginAsync(process, cancellation).ConfigureAwait(false);
                 await _forced.RequireExitCodesAsync(process, arguments, this, cancellation).ConfigureAwait(false);
                 return process;

@@ -43,6 +43,9 @@ internal sealed class StartLine
     /// <summary>The command line.</summary>
     public string Text { get; }
 
+    /// <summary>Whether the command runs on the connection for long streams.</summary>
+    public bool IsBulk { get; init; }
+
     public bool FitsInPacket => Encoding.UTF8.GetByteCount(Text) <= LongestLine;
 
     // The script contains the mark in two halves: a login shell with `set -v` or `set -x` prints this line, which must

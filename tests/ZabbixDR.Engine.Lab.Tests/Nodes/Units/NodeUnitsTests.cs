@@ -224,16 +224,30 @@ public sealed class NodeUnitsTests(EngineLabFixture fixture) : IAsyncLifetime
         RandomText.AssertSame(sent, (await FollowAsync(fixture.Nodes)).Output, seed);
     }
 
-    [Fact]
-    public async Task A_lot_of_output_is_followed_in_bounded_memory()
+    // The output of an ended unit is read in pieces, and that of a running one as a stream. The heap is that of the
+    // whole process, in which no other test runs meanwhile (EngineLabTestGroup).
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_lot_of_output_is_followed_in_bounded_memory(bool hasEnded)
     {
         const int Last = 6_700_000;
-        const int PiecesTwiceAndSome = 48 * 1024 * 1024;
-        await StartAsync("seq", "1", $"{Last}");
+        const int PiecesTwiceAndSome = 24 * 1024 * 1024;
+        var release = $"{Folder}/{_name}/release";
+        var wait = hasEnded ? "" : $"until [ -e {release} ]; do sleep 0.1; done";
+        await StartAsync("sh", "-c", $"seq 1 {Last}; {wait}");
+        if (hasEnded)
+        {
+            await NodeUnits.EndedAsync(Node, _name, CancellationToken.None);
+        }
+
         using var counted = new WatchedStream();
         var before = GC.GetTotalMemory(forceFullCollection: true);
 
-        var end = await NodeUnits.FollowAsync(fixture.Nodes.Get(Host), _name, 0, counted, CancellationToken.None);
+        var following = NodeUnits.FollowAsync(fixture.Nodes.Get(Host), _name, 0, counted, CancellationToken.None);
+        await Task.WhenAny(counted.Began, following);
+        await fixture.ShellAsync(Host, "touch \"$1\"", release);
+        var end = await following;
 
         Assert.True(end.Succeeded, $"{end}");
         var there = await fixture.ShellAsync(Host, "stat -c %s \"$1\"; sha256sum <\"$1\"", $"{Folder}/{_name}/output");

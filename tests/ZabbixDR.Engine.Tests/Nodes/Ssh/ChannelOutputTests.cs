@@ -98,6 +98,39 @@ public sealed class ChannelOutputTests
         await Assert.ThrowsAsync<NotSupportedException>(() => copy.WaitAsync(s_limit));
     }
 
+    [Theory]
+    [InlineData("copy")]
+    [InlineData("read")]
+    [InlineData("close")]
+    public async Task A_full_buffer_holds_the_sender_back_until_it_is_copied_read_or_closed(string then)
+    {
+        var output = new ChannelOutput(bufferLimit: 10_000);
+        var sent = 0;
+        var sending = Task.Run(() =>
+        {
+            for (; sent < 100; Interlocked.Increment(ref sent))
+            {
+                output.Write(new byte[1000], 0, 1000);
+            }
+
+            output.Dispose();
+        });
+        Assert.True(SpinWait.SpinUntil(() => Volatile.Read(ref sent) >= 10, s_limit));
+        await Task.Delay(50);
+        Assert.Equal(10, Volatile.Read(ref sent));
+
+        using var destination = new MemoryStream();
+        var receiving = then switch
+        {
+            "copy" => output.HandOnAsync(destination),
+            "read" => output.CopyToAsync(destination),
+            _ => output.DisposeAsync().AsTask(),
+        };
+
+        await Task.WhenAll(sending, receiving).WaitAsync(s_limit);
+        Assert.Equal(then == "close" ? 0 : 100_000, destination.Length);
+    }
+
     private sealed class SlowStream : MemoryStream
     {
         public TaskCompletionSource Reached { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
