@@ -59,10 +59,7 @@ internal sealed class CopiesInRepository(DeploymentSession deployment, Repositor
     public async Task<string> PutAsync(string name, Stream content, ChangePermit permit, CancellationToken cancellation)
     {
         var files = await ReachAsync(cancellation).ConfigureAwait(false);
-        var control = RepositoryFiles.IsPrepared(await ListAsync(cancellation).ConfigureAwait(false))
-            ? ""
-            : await FirstAsync(deployment.Nodes.With(NodeRole.Postgres), ReadControlAsync, cancellation)
-                .ConfigureAwait(false);
+        var control = () => FirstAsync(deployment.Nodes.With(NodeRole.Postgres), ReadControlAsync, cancellation);
         var node = await deployment.Nodes.ChangingAsync(files.Node, permit, cancellation).ConfigureAwait(false);
         _listed = null;
         return (await files.PutAsync(node, Stanza, name, content, control, cancellation).ConfigureAwait(false)).Path;
@@ -111,24 +108,10 @@ internal sealed class CopiesInRepository(DeploymentSession deployment, Repositor
             ? text
             : ConfigurationContent.Whole(
                 ConfigurationContent.OfRepository(repository with { CipherPass = null }, read));
-        var files = new RepositoryFiles(node, user, repository.Number, OptionsIn(text));
+        var files = new RepositoryFiles(node, user, repository.Number, StorageOptions.In(text, Stanza, repository));
         return await files.HasStanzaAsync(Stanza, cancellation).ConfigureAwait(false)
             ? files
             : throw PgBackRestErrors.RepositoryMissing(node.Name, Stanza, repository.Number);
-    }
-
-    // As a variable, an option with several values has them divided by colons.
-    private Dictionary<string, Secret> OptionsIn(ConfigurationText text)
-    {
-        var prefix = $"repo{repository.Number}-";
-        var options = text.Options
-            .Where(one => one.Name.StartsWith(prefix, StringComparison.Ordinal))
-            .Where(one => one.Section == text.SectionInEffect(Stanza, "archive-push", one.Name))
-            .GroupBy(one => one.Name[prefix.Length..], one => one.Value)
-            .Where(values => RepositoryFiles.IsOfStorage(values.Key))
-            .ToDictionary(values => values.Key, values => new Secret(string.Join(':', values)));
-        options.TryAdd("path", new(repository.Path));
-        return options;
     }
 
     private async Task<string> ReadControlAsync(INode server, CancellationToken cancellation)

@@ -26,7 +26,8 @@ public sealed class RestoreManagementHost : IAsyncDisposable
     {
         foreach (var (name, value) in request.Options)
         {
-            var isKnown = RepositoryFiles.IsOfStorage(name) || name == RepositoryFiles.TargetTime;
+            var isKnown = StorageOptions.IsOfStorage(name) || StorageOptions.IsGeneral(name)
+                || name == RepositoryFiles.TargetTime;
             if (!isKnown || !name.All(one => char.IsAsciiLetterOrDigit(one) || one == '-')
                 || value.Reveal().Any(char.IsControl))
             {
@@ -36,7 +37,7 @@ public sealed class RestoreManagementHost : IAsyncDisposable
 
         (_request, _session) = (request, session);
         _ssh = new(new(request.Folder, request.Address, request.Access) { SshPort = request.SshPort }, session);
-        _repository = new(_ssh.First, request.RunAs, 1, request.Options);
+        _repository = new(_ssh.First, request.RunAs, 1, StorageOptions.Of(request.Options));
     }
 
     /// <summary>Finds and verifies the newest topology. Writes nothing.</summary>

@@ -8,6 +8,9 @@ namespace ZabbixDR.Engine.Store;
 internal sealed record PlacedFile(string Path, long Size)
 {
     public string Name => UnixPath.Name(Path);
+
+    /// <summary>The time of its last change, by the clock of the storage.</summary>
+    public DateTimeOffset WrittenAt { get; init; }
 }
 
 /// <summary>A pgBackRest repository as a place of the store. It gets only encrypted files.</summary>

@@ -4,7 +4,6 @@ using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Processes;
-using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.Store;
 
@@ -14,33 +13,28 @@ namespace ZabbixDR.Engine.PgBackRest.Repository;
 /// <param name="Node">The node.</param>
 /// <param name="User">The account that runs pgBackRest; null for the login user.</param>
 /// <param name="Number">The repository's number.</param>
-/// <param name="Options">Its options without <c>repoN-</c>. No configuration file is read.</param>
-internal sealed record RepositoryFiles(
-    INode Node, string? User, int Number, IReadOnlyDictionary<string, Secret> Options)
+/// <param name="Options">Its options. The node's configuration file is not read.</param>
+internal sealed record RepositoryFiles(INode Node, string? User, int Number, StorageOptions Options)
 {
     public const string Folder = "zabbixdr";
     public const string TargetTime = "target-time";
 
-    private const string ArchiveInfo = "archive.info";
+    // The exit code of archive-push if it can load neither info file (RepoInvalidError).
+    private const int InfoUnusable = 103;
 
+    // No upload takes this long.
+    private static readonly TimeSpan s_abandonedAfter = TimeSpan.FromDays(1);
     private static readonly string s_script = NodeScript.Read("repository-files.sh");
-
-    /// <summary>Whether an option, without <c>repoN-</c>, says where the storage is or how to log in.</summary>
-    public static bool IsOfStorage(string option) =>
-        option.Split('-') is ["type" or "path"] or ["s3" or "azure" or "gcs" or "sftp" or "storage", _, ..];
 
     public static string StanzaOf(PlacedFile file) => file.Path.Split('/')[3];
 
-    /// <summary>Whether a listing shows that the first upload has prepared the folder.</summary>
-    public static bool IsPrepared(IEnumerable<PlacedFile> files) => files.Any(file => file.Name == ArchiveInfo);
-
     /// <summary>The files of a stanza, or of all stanzas for an empty name.</summary>
-    public Task<IReadOnlyList<PlacedFile>> ListAsync(string stanza, CancellationToken cancellation) =>
-        ListAsync($"{Folder}/archive/{stanza}".TrimEnd('/'), ["--recurse"], cancellation);
+    public async Task<IReadOnlyList<PlacedFile>> ListAsync(string stanza, CancellationToken cancellation) =>
+        [.. (await ListAllAsync(stanza, cancellation).ConfigureAwait(false)).Where(file => !IsUnfinished(file))];
 
     /// <summary>False also for storage that is not mounted, where a copy would end on the node's own disk.</summary>
     public async Task<bool> HasStanzaAsync(string stanza, CancellationToken cancellation) =>
-        IsPrepared(await ListAsync($"archive/{stanza}", [], cancellation).ConfigureAwait(false));
+        (await ListAsync($"archive/{stanza}", [], cancellation).ConfigureAwait(false)).Any(IsInfo);
 
     /// <summary>Fetches a file into a nameless one in a folder of this machine.</summary>
     public async Task<FileStream> OpenAsync(PlacedFile file, string folder, CancellationToken cancellation)
@@ -65,39 +59,90 @@ internal sealed record RepositoryFiles(
     /// <param name="stanza">The stanza.</param>
     /// <param name="name">The file's name.</param>
     /// <param name="content">Its content.</param>
-    /// <param name="control">A pg_control in Base64, which the first upload needs; else empty.</param>
+    /// <param name="readControl">Gets a pg_control in Base64, which a new inner repository needs.</param>
     /// <param name="cancellation">Ends the upload.</param>
     public async Task<PlacedFile> PutAsync(
         IChangingNode changing,
         string stanza,
         string name,
         Stream content,
-        string control,
+        Func<Task<string>> readControl,
         CancellationToken cancellation)
     {
         content.Position = 0;
         var hash = await SHA256.HashDataAsync(content, cancellation).ConfigureAwait(false);
         var sum = Convert.ToHexString(hash).ToLowerInvariant();
-        content.Position = 0;
-        var inner = $"{Options["path"].Reveal().TrimEnd('/')}/{Folder}";
-        var upload = new ChangingCommand("sh", Arguments(stanza, "put", inner, name, sum, control));
-        var put = Complete(upload, "store", new(name, content.Length)) with { Input = content, Use = ChannelUse.Bulk };
-        Require(put, await changing.RunAsync(put, cancellation).ConfigureAwait(false));
+        var listed = await ListAllAsync(stanza, cancellation).ConfigureAwait(false);
+        var folder = CopyFolder.Newest(stanza, listed);
+        var hasInfo = listed.Where(folder.Contains).Any(IsInfo);
 
-        var listed = await ListAsync(stanza, cancellation).ConfigureAwait(false);
-        var stored = listed.FirstOrDefault(file => file.Name == name) ?? throw RepositoryCopyWrong(name, "");
-        var read = Complete(new ObservingCommand("sh", Arguments("", "sum", stored.Path[1..])), "read", stored);
-        var found = await Node.RunAsync(read, cancellation).ConfigureAwait(false);
-        return found.Output.StartsWith(sum, StringComparison.Ordinal)
-            ? stored
-            : throw RepositoryCopyWrong(name, found.Error);
+        // Without info files, pgBackRest refuses a folder for any remnant, even one that the listing does not show.
+        var (put, result) = await UploadAsync(isNew: !hasInfo).ConfigureAwait(false);
+        if (hasInfo ? result.ExitCode == InfoUnusable : result.ExitCode != 0)
+        {
+            folder = folder.Next();
+            (put, result) = await UploadAsync(isNew: true).ConfigureAwait(false);
+        }
+
+        Require(put, result);
+        listed = await ListAllAsync(stanza, cancellation).ConfigureAwait(false);
+        var stored = listed.Where(folder.Contains).FirstOrDefault(file => file.Name == name)
+            ?? throw RepositoryCopyWrong(name, "");
+        await RequireSumAsync(stored, sum, cancellation).ConfigureAwait(false);
+        await RemoveAbandonedAsync(changing, listed, stored, cancellation).ConfigureAwait(false);
+        return stored;
+
+        async Task<(ChangingCommand, CommandResult)> UploadAsync(bool isNew)
+        {
+            var control = isNew ? await readControl().ConfigureAwait(false) : "";
+            var inner = Options.Variables["path"].Reveal().TrimEnd('/') + folder.Path;
+            var upload = new ChangingCommand("sh", Arguments(stanza, "put", inner, name, sum, control));
+            upload = Complete(upload, "store", new(name, content.Length));
+            content.Position = 0;
+            var running = changing.RunAsync(upload with { Input = content, Use = ChannelUse.Bulk }, cancellation);
+            return (upload, await running.ConfigureAwait(false));
+        }
     }
 
     public async Task RemoveAsync(IChangingNode changing, PlacedFile file, CancellationToken cancellation)
     {
-        var remove = Complete(new ChangingCommand("sh", Arguments("", "remove", file.Path[1..])), "remove", file);
+        var remove = Removal(file);
         Require(remove, await changing.RunAsync(remove, cancellation).ConfigureAwait(false));
     }
+
+    // pgBackRest works with either of the two.
+    private static bool IsInfo(PlacedFile file) => file.Name is "archive.info" or "archive.info.copy";
+
+    private static bool IsUnfinished(PlacedFile file) =>
+        file.Name.EndsWith(".pgbackrest.tmp", StringComparison.Ordinal);
+
+    private async Task RequireSumAsync(PlacedFile stored, string sum, CancellationToken cancellation)
+    {
+        var read = Complete(new ObservingCommand("sh", Arguments("", "sum", stored.Path[1..])), "read", stored);
+        var found = await Node.RunAsync(read, cancellation).ConfigureAwait(false);
+        if (!found.Output.StartsWith(sum, StringComparison.Ordinal))
+        {
+            throw RepositoryCopyWrong(stored.Name, found.Error);
+        }
+    }
+
+    // A killed upload leaves its temporary file, and no expiry looks here. Both times are of the storage's clock. If a
+    // removal fails, the copy is stored all the same, and the next upload tries again.
+    private async Task RemoveAbandonedAsync(
+        IChangingNode changing, IEnumerable<PlacedFile> listed, PlacedFile stored, CancellationToken cancellation)
+    {
+        var before = stored.WrittenAt - s_abandonedAfter;
+        foreach (var file in listed.Where(one => IsUnfinished(one) && one.WrittenAt < before))
+        {
+            await DrException.TryAsync(() => changing.RunAsync(Removal(file), cancellation)).ConfigureAwait(false);
+        }
+    }
+
+    private ChangingCommand Removal(PlacedFile file) =>
+        Complete(new ChangingCommand("sh", Arguments("", "remove", file.Path[1..])), "remove", file);
+
+    private Task<IReadOnlyList<PlacedFile>> ListAllAsync(string stanza, CancellationToken cancellation) =>
+        ListAsync($"{Folder}/archive/{stanza}".TrimEnd('/'), ["--recurse"], cancellation);
 
     private async Task<IReadOnlyList<PlacedFile>> ListAsync(string folder, string[] options, CancellationToken stop)
     {
@@ -121,11 +166,15 @@ internal sealed record RepositoryFiles(
         [
             .. from entry in listing.RootElement.EnumerateObject()
                where entry.Value.GetProperty("type").GetString() == "file" && SafeName.Is(entry.Name, "/")
-               select new PlacedFile($"/{folder}/{entry.Name}", entry.Value.GetProperty("size").GetInt64()),
+               select new PlacedFile($"/{folder}/{entry.Name}", entry.Value.GetProperty("size").GetInt64())
+               {
+                   WrittenAt = DateTimeOffset.FromUnixTimeSeconds(entry.Value.GetProperty("time").GetInt64()),
+               },
         ];
     }
 
-    private string[] Arguments(params string[] words) => ["-c", s_script, "zabbixdr", $"{Number}", .. words];
+    private string[] Arguments(params string[] words) =>
+        ["-c", s_script, "zabbixdr", $"{Number}", string.Join('\n', Options.Lines), .. words];
 
     private T Complete<T>(T command, string verb, PlacedFile file)
         where T : NodeCommand => command with
@@ -134,7 +183,7 @@ internal sealed record RepositoryFiles(
             Title = $"pgbackrest to {verb} {file.Path} in repository {Number}",
             TimeLimit = 2 * CopyToNode.TimeFor(file.Size),
             AcceptedExitCodes = PgBackRestCommands.OwnCodes,
-            Environment = Options.ToDictionary(option => Variable(option.Key), option => option.Value),
+            Environment = Options.Variables.ToDictionary(option => Variable(option.Key), option => option.Value),
         };
 
     private string Variable(string option) =>

@@ -1,15 +1,26 @@
 # shellcheck shell=dash
-# Works on the module's own files in one repository. Called as: NUMBER STANZA ACTION ARGUMENT...
+# Works on the module's own files in one repository. Called as: NUMBER SETTINGS STANZA ACTION ARGUMENT...
 # The options of that repository come as variables. archive-push writes to all repositories, so it may know no other.
+# SETTINGS has further lines of pgbackrest.conf, without secrets.
 set -eu
-number=$1 stanza=$2 action=$3
-shift 3
+number=$1 settings=$2 stanza=$3 action=$4
+shift 4
 for name in $(env | sed -n 's/^\(PGBACKREST_[A-Z0-9_]*\)=.*/\1/p'); do
     case $name in "PGBACKREST_REPO${number}_"* | PGBACKREST_REPO_TARGET_TIME) ;; *) unset "$name" ;; esac
 done
 
+# Hosts with different versions may share a configuration. A warning of an unknown option would end up in the output.
+config=$(printf '%s\n' "$settings" | while IFS= read -r line; do
+    option=${line%%=*}
+    case $option in "repo$number-"*) option=repo-${option#*-} ;; esac
+    if [ -n "$option" ] && pgbackrest --no-config help archive-push "$option" >/dev/null 2>&1 </dev/null; then
+        printf '%s\n' "$line"
+    fi
+done)
+
 backrest() {
-    pgbackrest --no-config "--repo$number-cipher-type=none" --log-level-console=off --log-level-stderr=warn "$@"
+    printf '[global]\n%s\n' "$config" | pgbackrest --config=/dev/stdin "--repo$number-cipher-type=none" \
+        --log-level-console=off --log-level-stderr=warn "$@"
 }
 
 # pgBackRest 2.60 has no repo-put. But archive-push stores any file that is no WAL segment as it is, and atomically. So

@@ -57,7 +57,8 @@ public sealed class RestoreDrManagementHostCommand : AccessCmdlet
     public object Key { get; set; } = "";
 
     /// <summary>
-    /// pgBackRest's further options of the storage, with or without repo1-. Each value may have the forms of -Key.
+    /// pgBackRest's further options of the storage, with or without repo1-, and allow-root, io-timeout or the TLS
+    /// ciphers. Each value may have the forms of -Key.
     /// </summary>
     [Parameter]
     [ValidateNotNull]
