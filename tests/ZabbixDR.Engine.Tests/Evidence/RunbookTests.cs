@@ -107,6 +107,33 @@ public sealed partial class RunbookTests
     public void The_commands_are_those_of_the_deployment(string kind, string page, string command) =>
         Assert.Contains(command, Page(kind, page), StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("everything-lost")]
+    [InlineData("data-deleted")]
+    public async Task A_restore_reads_one_verified_repository_and_stops_where_that_cannot_be_read(string page)
+    {
+        var commands = PrintedBlock.In(Page("Rocky", page)).SelectMany(block => block.Commands).ToList();
+        int Index(string words) => commands.FindIndex(one => one.Text.Contains(words, StringComparison.Ordinal));
+        int[] order =
+        [
+            Index("--repo=$REPO verify"), Index("--repo=$REPO restore"), Index("pg_last_xact_replay_timestamp"),
+        ];
+        var variables = string.Join('\n', commands.Select(one => one.Text).Where(
+            text => text.Split('=')[0] is "REPO" or "GET" or "GET+"));
+        const string Fetch =
+            """
+            pgbackrest() { echo "$@"; return "$code"; }
+            for code in 0 1 103; do (set +e; eval "$GET") && echo 0 || echo $?; done
+            """;
+
+        Assert.DoesNotContain(-1, order);
+        Assert.Equal(order.Order(), order);
+        Assert.StartsWith("\"status: ok\"", commands[order[0]].After("Expect"), StringComparison.Ordinal);
+        Assert.Contains("restore_command=$GET", commands[order[1]].Text, StringComparison.Ordinal);
+        const string Call = "--stanza=zabbix-cluster archive-get --repo=1 %f %p";
+        Assert.Equal($"{Call}\n0\n{Call}\n1\n{Call}\n126\n", await BashAsync($"{variables}\n{Fetch}"));
+    }
+
     [Fact]
     public void A_host_that_cannot_be_read_is_named_and_gets_no_guessed_commands()
     {

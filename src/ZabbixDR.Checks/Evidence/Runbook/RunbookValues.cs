@@ -79,6 +79,8 @@ internal sealed record RunbookValues(RunbookFacts Facts)
         "Patroni's etcd user" => [.. PatroniUsers.Where(user => user != "root").Take(1)],
         "Patroni's etcd prefix" => Known(Topology.Patroni is { } patroni ? $"{DcsKeys.Folder(patroni)}/" : null),
         "repositories" => [.. Repositories.Select(RunbookFacts.Describe)],
+        "number of the repository" => [.. Repositories.Take(1).Select(one => $"{one.Number}")],
+        "stop on a failure" => [EndOfArchive.StopOnFailure],
         "repository paths" =>
             [.. Repositories.Where(one => one.Host is null && one.Type.IsFileSystem()).Select(one => one.Path)],
         "the repository has copies" => When(Topology.Configuration?.InRepository is true),
@@ -172,7 +174,7 @@ internal sealed record RunbookValues(RunbookFacts Facts)
     [
         .. PgBackRest(Topology.PgBackRest!, Host!)!.TakeWhile(word => word != "--"), "--", "pgbackrest", "--no-config",
         .. from option in ConfigurationContent.OfRepository(repository with { Number = 1 }, (_, _) => "")
-           where option.Value != "" && RepositoryFiles.IsOfStorage(option.Name["repo1-".Length..])
+           where option.Value != "" && StorageOptions.IsOfStorage(option.Name["repo1-".Length..])
            select $"--{option.Name}={option.Value}",
     ];
 }

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using ZabbixDR.Engine.PgBackRest.Restore;
 
 namespace ZabbixDR.Engine.Backups.Archiving;
 
@@ -23,14 +24,11 @@ internal static partial class RestoreCommand
             ? (string.Join(' ', repositories), " --repo=$r --no-archive-async")
             : ("all", "");
         const string Get = "archive-get \"$1\" \"$2\"";
-
-        // With several, pgBackRest also says "not there" if the one that has the file fails.
         var toTarget = repositories.Count > 1
-            ? $"e=1; for r in {loop}; do {pgBackRest}{alone} {Get} && exit; [ $? = 1 ] || e=126; done; exit $e"
-            : $"{pgBackRest} {Get}; exit $(($? < 2 ? $? : 126))";
+            ? EndOfArchive.FetchFromEachAndExit(pgBackRest, Get, loop)
+            : EndOfArchive.FetchAndExit($"{pgBackRest} {Get}");
         var script = string.Join(
             "; ",
-            // A recovery to a target takes each exit code up to 125 for the end of the archive.
             $"if [ -f recovery.signal ]; then {toTarget}",
             "fi",
             // A promotion asks five times, and a start once for each segment. No backup has this folder's files.

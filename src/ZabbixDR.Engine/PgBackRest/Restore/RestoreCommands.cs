@@ -12,10 +12,6 @@ internal sealed class RestoreCommands(PgBackRestCommands commands)
     // The configuration of a repository host names the servers, and pgBackRest would refuse to restore there.
     private const string OnThisHost = "--reset-pg1-host";
 
-    // PostgreSQL takes each exit code up to 125 for the end of the archive, and promotes (RestoreArchivedFile in
-    // xlogarchive.c). Of pgBackRest's codes, only 1 means that.
-    private const string StopOnFailure = " || exit $(($? == 1 ? 1 : 126))";
-
     private static readonly string[] s_exclusive = ["--target-exclusive"];
     private static readonly string[] s_promote = ["--target-action=promote"];
 
@@ -154,10 +150,11 @@ internal sealed class RestoreCommands(PgBackRestCommands commands)
         // Two asynchronous processes can race for pgBackRest's lock (cmdArchiveGet in get.c). Nobody then fetches the
         // segment of the loser, and the call times out on a sound archive. So a failure is tried again synchronously.
         var again = ForSegment(FetchWords(repository, dataDirectory, $"{folder}/lock"));
-        return $"{ForSegment(ahead)} || {{ [ $? != 1 ] && {again}; }}{StopOnFailure}";
+        return EndOfArchive.FetchWithRetry(ForSegment(ahead), again);
     }
 
-    private static string AsRestoreCommand(IEnumerable<string> command) => ForSegment(command) + StopOnFailure;
+    private static string AsRestoreCommand(IEnumerable<string> command) =>
+        ForSegment(command) + EndOfArchive.StopOnFailure;
 
     private static string ForSegment(IEnumerable<string> command) =>
         $"{ShellQuoting.Quote([.. command]).Replace("%", "%%", StringComparison.Ordinal)} %f \"%p\"";
