@@ -83,7 +83,7 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     private static ServiceError? Find(IReadOnlyList<string> log, TimeSpan? within)
     {
         log = [.. Dated(log)];
-        var lines = WithInfoFiles(WithoutOptionalLogins(log).Where(line => !Harmless().IsMatch(line))).ToList();
+        var lines = WithInfoFiles(WithoutOptionalLogins(log).Where(line => !IsNoise(line))).ToList();
         lines = [.. lines.Select((line, index) => index > 0 ? WithSilentLogin(lines[index - 1], line) : line)];
         var age = AgeAmong(lines);
         var over = lines.FindLastIndex(line => Recovered().IsMatch(line) || age(line) > within);
@@ -169,6 +169,8 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
         }
     }
 
+    private static bool IsNoise(string line) => Harmless().IsMatch(line) || OfLostApiClient().IsMatch(line);
+
     private static bool IsError(string line) =>
         Permanent().IsMatch(line) || Cause().IsMatch(line) || Symptom().IsMatch(line) || IsOfKnownCause(line);
 
@@ -232,6 +234,15 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
         + @"replication connection (from|for) host ""+(127\.0\.0\.1|::1|\[local\])"""
         + "|invalid authentication was requested|cannot find a user for permission check|failed to write status")]
     private static partial Regex Harmless();
+
+    // A load balancer's health check drops its connection, or does not finish the TLS handshake. Patroni's REST API
+    // then logs a traceback that ends in such a line (handle_error in api.py). A failure of Patroni's own connection
+    // ends in an exception of urllib3 or psycopg instead, which only quotes these names.
+    [GeneratedRegex(
+        @"(^|\]: )((Connection(Reset|Aborted)|BrokenPipe)Error: |ssl\.SSL(EOF|ZeroReturn|Syscall)Error: "
+        + @"|ssl\.SSLError: \[(SYS\]|SSL: (UNEXPECTED_EOF_WHILE_READING|BAD_LENGTH"
+        + "|HTTP_REQUEST|WRONG_VERSION_NUMBER)))")]
+    private static partial Regex OfLostApiClient();
 
     [GeneratedRegex("LOG:  (\\w{5}: )?(started streaming WAL|database system is ready)|ready to serve client requests")]
     private static partial Regex Recovered();

@@ -29,6 +29,35 @@ public sealed class ServiceErrorTests
         Assert.Equal(kind, $"{ServiceError.In([line])?.Kind}");
 
     [Theory]
+    [InlineData("ConnectionResetError: [Errno 104] Connection reset by peer")]
+    [InlineData("BrokenPipeError: [Errno 32] Broken pipe")]
+    [InlineData("ssl.SSLEOFError: EOF occurred in violation of protocol (_ssl.c:2427)")]
+    [InlineData("ssl.SSLZeroReturnError: TLS/SSL connection has been closed (EOF) (_ssl.c:992)")]
+    [InlineData("ssl.SSLError: [SSL: HTTP_REQUEST] http request (_ssl.c:992)")]
+    public void A_health_check_that_drops_its_connection_to_Patroni_is_no_cause(string exception)
+    {
+        const string Cause = "2026-03-14 02:41:05,101 ERROR: Error communicating with DCS";
+        string[] traceback =
+        [
+            "2026-03-14 02:41:07,312 WARNING: Exception happened during processing of request from 10.1.0.5:41822",
+            "2026-03-14 02:41:07,313 WARNING: Traceback (most recent call last):",
+            "  File \"/usr/lib/python3.11/socketserver.py\", line 691, in process_request_thread",
+            "    self.finish_request(request, client_address)",
+            exception,
+        ];
+
+        Assert.Null(ServiceError.In(traceback));
+        Assert.Null(ServiceError.In([.. traceback.Select(line => $"2026-03-14T02:41:07+0000 patroni[812]: {line}")]));
+        Assert.Equal(Cause, ServiceError.In([Cause, .. traceback])?.Line);
+    }
+
+    [Theory]
+    [InlineData("urllib3.exceptions.ProtocolError: ('Connection aborted.', ConnectionResetError(104, 'reset'))")]
+    [InlineData("ssl.SSLError: [X509: KEY_VALUES_MISMATCH] key values mismatch (_ssl.c:3926)")]
+    public void A_failure_of_Patronis_own_connection_or_key_is_a_cause(string line) =>
+        Assert.Equal(line, ServiceError.In([line])?.Line);
+
+    [Theory]
     [InlineData("cannot assign requested address")]
     [InlineData("address already in use")]
     public void Waiting_does_not_help_an_etcd_that_cannot_listen(string reason)
