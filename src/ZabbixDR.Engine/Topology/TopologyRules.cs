@@ -44,12 +44,15 @@ internal static class TopologyRules
                 $"{members.Count} etcd members tolerate no more failures than {members.Count - 1}. Use an odd number.");
         }
 
-        if (largest is not null && members.Count > 1 && members.Count - largest.Count() < quorum)
+        // A deployment at one site has no other site to fail over to.
+        var sites = topology.Nodes.Select(node => node.Site).Distinct().Count();
+        if (sites > 1 && largest is not null && members.Count > 1 && members.Count - largest.Count() < quorum)
         {
+            var remedy = sites < 3 ? "a third site" : "a majority of the members outside of each site";
             root.Warning(
                 "nodes",
                 $"Site {largest.Key} has {largest.Count()} of {members.Count} etcd members. If that site is lost,"
-                    + " there is no automatic failover. Automatic failover needs a third site.",
+                    + $" there is no automatic failover. Automatic failover needs {remedy}.",
                 isUnavoidable: topology.Sites.Count < 3);
         }
     }

@@ -481,6 +481,34 @@ public sealed class TopologyReaderTests
     }
 
     [Theory]
+    [InlineData("AAAA", null)]
+    [InlineData("AABB", "Automatic failover needs a third site.")]
+    [InlineData("AABC", "Automatic failover needs a majority of the members outside of each site.")]
+    [InlineData("ABCA", null)]
+    public void A_third_site_is_advised_only_to_a_deployment_with_two(string sites, string? advice)
+    {
+        var read = Read(
+            $$"""
+            version: 1
+            name: zabbix
+            access: { user: zabbixdr }
+            sites: { {{string.Join(", ", sites.Distinct().Select(site => $"{site}: {{}}"))}} }
+            nodes:
+              etcd-1: { site: {{sites[0]}}, address: 10.0.0.1, roles: [etcd] }
+              etcd-2: { site: {{sites[1]}}, address: 10.0.0.2, roles: [etcd] }
+              etcd-3: { site: {{sites[2]}}, address: 10.0.0.3, roles: [etcd] }
+              other: { site: {{sites[3]}}, address: 10.0.0.4, roles: [scratch] }
+            etcd: { caFile: ca.crt }
+            """);
+
+        Assert.DoesNotContain(read.Diagnostics, IsError);
+        Assert.Equal(
+            advice,
+            read.Diagnostics.Select(finding => finding.Message.Split("there is no automatic failover. "))
+                .SingleOrDefault(parts => parts.Length == 2)?[1]);
+    }
+
+    [Theory]
     [InlineData("site: C, address: 10.3.0.21", "site: A, address: 10.3.0.21", "Site A has 2 of 3 etcd members")]
     [InlineData(
         "etcd-3:           { site: C, address: 10.3.0.21, roles: [etcd] }",
