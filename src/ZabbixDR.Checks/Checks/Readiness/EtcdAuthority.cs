@@ -6,12 +6,16 @@ using ZabbixDR.Engine.Observation;
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>
-/// Python 3.13 and later accepts the CA certificate of etcd. Otherwise Patroni does not start after an upgrade of the
-/// operating system.
+/// The CA certificate of etcd passes strict verification. Otherwise Patroni cannot reach etcd once it has both Python
+/// 3.13 and urllib3 2.4, as after an upgrade of the operating system.
 /// </summary>
 internal sealed class EtcdAuthority : Check<IReadOnlyList<AuthorityFile>>
 {
     private const string Expected = "a CA certificate that conforms to RFC 5280";
+
+    // Patroni reaches etcd through urllib3, which builds its own TLS context (create_urllib3_context in util/ssl_.py).
+    // So Python 3.13 alone, as in Debian 13 with urllib3 2.3, still accepts the certificate.
+    private const string Risk = "Patroni rejects it once it runs with both Python 3.13 and urllib3 2.4, or later ones";
     private const string Remedy = "Issue the CA certificate again with its key, and with "
         + "keyUsage=critical,keyCertSign,cRLSign, basicConstraints=critical,CA:TRUE and subjectKeyIdentifier=hash. "
         + "Then copy it to all nodes.";
@@ -65,7 +69,7 @@ internal sealed class EtcdAuthority : Check<IReadOnlyList<AuthorityFile>>
         var actual = string.Join("; ", faults);
         return faults.Count == 0
             ? Verdict.Pass(null, Expected, file)
-            : Verdict.Warn(null, Expected, actual, $"{file}: {actual}. Python 3.13 and later rejects it", Remedy);
+            : Verdict.Warn(null, Expected, actual, $"{file}: {actual}. {Risk}", Remedy);
     }
 
     private static AuthorityFile Read(string? node, string file, Func<IReadOnlyList<string>> faults)
