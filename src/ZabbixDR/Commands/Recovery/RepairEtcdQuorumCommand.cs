@@ -20,7 +20,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// member.before-RUN. how-it-works.md explains the steps (see about_ZabbixDR_Recovery).</para>
 /// <para>If a server that answers was the primary or a synchronous standby (by Patroni's key /sync), the command waits
 /// until Patroni has a leader, and commits a test transaction there. Otherwise a promotion could lose commits, so the
-/// command promotes nothing, and a warning says so.</para>
+/// command itself promotes nothing, and a warning says so. Without synchronous mode, Patroni still promotes an
+/// asynchronous standby as soon as etcd works again.</para>
 /// <para>Start the nodes that were left out as "The site comes back" in site-lost.md says (see
 /// about_ZabbixDR_Recovery). Then run the command again. It adds these nodes and touches no other.</para>
 /// <para>If the run is interrupted or fails, resume it with Resume-DrRun. This is not possible if a node was lost
