@@ -43,7 +43,10 @@ internal static partial class PgBackRestErrors
     /// <param name="command">The command.</param>
     /// <param name="code">Its exit code.</param>
     /// <param name="text">Its error message with hints, without level and code.</param>
-    public static DrException From(string node, NodeCommand command, int code, string text) => code switch
+    public static DrException From(string node, NodeCommand command, int code, string text) =>
+        Classify(node, command, code, text).OfProgram(text);
+
+    private static DrException Classify(string node, NodeCommand command, int code, string text) => code switch
     {
         _ when Has(text, "No space left on device") || Has(text, "Disk quota exceeded") =>
             NoSpaceLeft(node, command, code, text),
@@ -128,7 +131,7 @@ internal static partial class PgBackRestErrors
         DrException.Of(
             DrErrorKind.InvalidData, node, $"Reading the stanza {stanza} in {Named(repository)}", message,
             "The stanza's folder has no readable backup.info. "
-                + "Either stanza-create was interrupted, or files were lost.");
+                + "Either stanza-create was interrupted, or files were lost.").OfProgram(message);
 
     /// <error>pgBackRest cannot read the stanza in a repository.</error>
     public static DrException RepositoryUnreadable(string node, string stanza, int repository, string message)
@@ -150,7 +153,7 @@ internal static partial class PgBackRestErrors
         var found = remedy == CheckPassphrase ? $"the passphrase does not decrypt it: {message}" : message;
         return DrException.Of(
             kind, node, $"Reading the stanza {stanza} in {Named(repository)}", Printable(found), remedy)
-            .Advising(remedy == MountAgain ? [RepairCmdlets.Dismount, RepairCmdlets.Mount] : []);
+            .Advising(remedy == MountAgain ? [RepairCmdlets.Dismount, RepairCmdlets.Mount] : []).OfProgram(message);
     }
 
     /// <error>A repository did not answer in time, while another one did.</error>

@@ -209,7 +209,7 @@ internal sealed class S3Diagnosis : ICheck
         var (content, unread) = await DrException.TryAsync(
             () => pgBackRest.ReadAsync(look.Node, repository.Number, cancellation)).ConfigureAwait(false);
         var failure = unread ?? content!.Failures.FirstOrDefault(IsOfStore);
-        var refusal = failure is null ? null : S3Refusal.Find(failure.Message);
+        var refusal = failure is null ? null : S3Refusal.Find(failure.ProgramError);
         var answer = failure is null ? "the repository can be read" : refusal?.Answer ?? failure.Id;
         look.Saw($"pgbackrest info --repo={repository.Number}", answer);
         return (failure, refusal) switch
@@ -221,6 +221,6 @@ internal sealed class S3Diagnosis : ICheck
     }
 
     private static bool IsOfStore(DrException failure) =>
-        S3Refusal.Find(failure.Message) is not null
+        S3Refusal.Find(failure.ProgramError) is not null
         || failure.Kind is not (DrErrorKind.NotFound or DrErrorKind.InvalidData or DrErrorKind.Authentication);
 }

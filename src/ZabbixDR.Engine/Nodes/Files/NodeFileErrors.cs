@@ -78,7 +78,7 @@ internal static class NodeFileErrors
             cause);
 
     /// <error>A file operation on a node failed.</error>
-    private static DrException NodeFileFailed(string node, string tried, string said, DrException? cause) =>
+    public static DrException NodeFileFailed(string node, string tried, string said, DrException? cause) =>
         DrException.Of(DrErrorKind.Remote, node, tried, said, "This message comes from the program itself.", cause);
 
     private static bool Holds(string said, params ReadOnlySpan<string> texts)

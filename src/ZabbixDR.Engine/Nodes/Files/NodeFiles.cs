@@ -200,7 +200,9 @@ public static class NodeFiles
         }
         catch (DrException failure) when (failure.Kind == DrErrorKind.Remote)
         {
-            throw NodeFileErrors.From(node.Name, $"Writing {path}", failure.Message, failure);
+            throw failure.ProgramError.Length == 0
+                ? NodeFileErrors.NodeFileFailed(node.Name, $"Writing {path}", failure.CameBack, failure)
+                : NodeFileErrors.From(node.Name, $"Writing {path}", failure.ProgramError, failure);
         }
     }
 
