@@ -33,6 +33,7 @@ internal static class Causes
         { Error.Value: { } error } => $"{service.Unit} on {node} logs: {error.Line}",
         { EarlierError: { } error } => $"{service.Unit} on {node} has logged earlier: {error.Line}",
         { ActiveState: "failed" } => $"{service.Unit} on {node} has failed",
+        { IsLooping: true } => $"{service.Unit} on {node} is in a restart loop, with {service.Restarts} restarts",
         _ => service.Error.Unknown?.Finding,
     };
 
@@ -50,7 +51,8 @@ internal static class Causes
             NodeDisks.FindRetainingSlot(facts, disk)?.ToString(),
             facts?.Archiver is { WaitingCount: > 1 } archiver
                 ? $"{ByteSize.ToText(archiver.WaitingBytes)} of WAL wait to be archived"
-                : null);
+                : null,
+            state.Node(node).KeptData is [_, ..] kept ? $"recoveries have kept {string.Join(", ", kept)}" : null);
     }
 
     /// <summary>Why this machine's own request to a service failed; null if it did not.</summary>

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.Runs.Waits;
@@ -25,7 +26,7 @@ internal static class FullDisk
             _ when isOnlyCause => Of(now, full.Name, $"The database has no primary: the disk of {full} is full") with
             {
                 Alone = "Patroni starts PostgreSQL again when it has space, or promotes a standby",
-                Loses = "nothing",
+                Loses = now.LossUnlessItStarts(full),
                 Since = now.LastWrite,
                 Note = now.Candidate is { } next && next.Next != full
                     ? $"If that takes long, run {NextCommand.Failover(next, [])}. It loses {next.Loss.Text}."
@@ -53,12 +54,15 @@ internal static class FullDisk
         return Of(now, node.Name, $"A disk of {node} ({services}) is full");
     }
 
+    public static string? RemedyOf(DeploymentState state, string node) => Causes.RemedyOf(FaultKind.DiskFull, node)
+        + (state.Node(node).KeptData is [] ? null : " Remove-PgKeptData deletes kept data that you no longer need.");
+
     private static ScenarioDraft Of(Situation now, string node, string title)
     {
         var state = now.State;
         var disk = NodeDisks.FindFull(state, node)!;
         var facts = state.Servers.FirstOrDefault(one => one.Name == node)?.Facts.Value;
-        var remedy = Causes.RemedyOf(FaultKind.DiskFull, node);
+        var remedy = RemedyOf(state, node);
         var isArchiving = facts?.Archiver.IsFailing is true && NodeDisks.HoldsWal(disk);
         return now.Scenario(title, "nothing", now.LossNow()) with
         {
@@ -66,7 +70,18 @@ internal static class FullDisk
                 [Causes.OfDisk(state, node), .. state.Node(node).Services.Select(one => Causes.Of(node, one))]),
             Decision = NodeDisks.FindRetainingSlot(facts, disk)?.Remedy
                 ?? (isArchiving ? $"Repair the archiving: PostgreSQL keeps all WAL until then. {remedy}" : remedy),
-            Next = isArchiving ? NextCommand.Diagnose : NextCommand.Readiness("node.room"),
+            Next = isArchiving ? NextCommand.Diagnose : ShowUsage(state, node, disk),
         };
+    }
+
+    private static AdvisedCommand ShowUsage(DeploymentState state, string node, DiskSpace disk)
+    {
+        // One level is rarely enough to find the culprit, and the threshold keeps the list on one screen.
+        string[] unit = NodeDisks.LacksInodes(disk)
+            ? ["--inodes", $"--threshold={disk.Inodes / 20}"]
+            : ["-h", $"--threshold={disk.Size / 20}"];
+        return state.Node(node).KeptData is []
+            ? NextCommand.Sudo(state, node, ["du", "-x", "--max-depth=5", .. unit, disk.MountPoint])
+            : new CmdletCall("Get-PgKeptData").On(node);
     }
 }

@@ -12,6 +12,9 @@ public static class JudgeScenario
     private const string OnlyObserves = "The profile Observe reads no log and changes nothing. "
         + "For the cause and the repair, connect with the profile Operate, and ask again.";
 
+    private const string NotObserved =
+        "The profile Observe cannot check whether Zabbix stores values, or whether pgBackRest is stopped. ";
+
     private static readonly TimeSpan s_writing = TimeSpan.FromSeconds(8);
 
     // What stops the service, the worst effect first.
@@ -54,6 +57,7 @@ public static class JudgeScenario
         LostPart.Judge,
         LostEtcdData.KeysMissing,
         LostZabbix.Evaluate,
+        LostService.Looping,
         DamagedPages.Evaluate,
         LostBackups.Judge,
         OutsideTopology.Evaluate,
@@ -209,6 +213,7 @@ public static class JudgeScenario
         [
             .. state.Servers.Select(server => server.Facts.Unknown),
             .. state.Nodes.SelectMany(node => new[] { node.Disks.Unknown, node.Pooler.Unknown }),
+            .. state.Nodes.SelectMany(node => node.Unread).Where(failure => failure.IsUnanswered || !IsObserver(state)),
             state.Readings.Collection.Unknown,
             .. state.Leftovers.Failures,
         ];
@@ -244,9 +249,12 @@ public static class JudgeScenario
         {
             IsHealthy = true,
             Note = OutsideTopology.DescribeAccepted(now.State) + LostZabbix.NoteOnHistory(now.State)
+                + (IsObserver(now.State) ? NotObserved : null)
                 + AdviceOnSites(now.State)
                 + "If data is missing or wrong, Find-PgRecoveryTarget finds the point in time to recover to.",
         };
+
+    private static bool IsObserver(DeploymentState state) => state.Topology.Postgres?.MonitorUser is not null;
 
     // A switchover or a failover of Patroni alone leaves the active Zabbix server where it is.
     private static string? AdviceOnSites(DeploymentState state)

@@ -184,7 +184,7 @@ internal static class LostPrimary
             {
                 Title = $"{scenario.Title}: PostgreSQL on {leader} does not start",
                 Alone = "Patroni tries to start it, and gives the leader lock up after primary_start_timeout",
-                Loses = "nothing",
+                Loses = now.LossUnlessItStarts(leader),
                 Note = candidate.Next == leader
                     ? null
                     : $"Or run {NextCommand.Failover(candidate, [])}. It loses {candidate.Loss.Text}.",

@@ -25,7 +25,7 @@ internal static class LostQuorum
 
         // A member that runs also logs the faults of its clients. They must not hide that the majority is gone.
         var isMajority = HasMajorityOfData(now);
-        bool Fails(ServiceReading? unit) => unit is { IsStopped: true }
+        bool Fails(ServiceReading? unit) => unit is { IsDown: true }
             || (unit is { Error.Value.IsSpecific: true } && (isMajority || unit.ActiveState != "active"));
         if (kept.Find(node => Fails(node.Service(NodeRole.Etcd))) is { } stopped)
         {
@@ -52,8 +52,10 @@ internal static class LostQuorum
             };
         }
 
+        var isEmpty = members.TrueForAll(node => node.Service(NodeRole.Etcd) is { HasWal: false });
         return scenario with
         {
+            Title = isEmpty ? "etcd has no quorum: no member has data" : scenario.Title,
             Decision = off.Length == 0 ? null : $"Switch {off} on again, or make sure that they stay off.",
             Next = kept.Count > 0
                 ? NextCommand.RepairQuorum([.. silent, .. state.Etcd.UnknownMembers])
@@ -190,8 +192,8 @@ internal static class LostQuorum
             .Where(node => state.Leftovers.BlockOn(node.Name, NodeRole.Etcd) is null),
     ];
 
-    private static bool IsDamaged(NodeReading node) =>
-        node.Service(NodeRole.Etcd)?.Error.Value?.Kind == FaultKind.DataDamaged;
+    public static bool IsDamaged(NodeReading node) =>
+        node.Service(NodeRole.Etcd) is { Error.Value.Kind: FaultKind.DataDamaged } or { HasWal: false, IsDown: true };
 
     // No member has data: etcd is founded again.
     private static CmdletCall Found(List<NodeReading> members) =>

@@ -11,9 +11,6 @@ internal static class LostService
 
     private static readonly TimeSpan s_starting = TimeSpan.FromSeconds(20);
 
-    // With more automatic restarts than these, it is not just starting.
-    private const int UsualRestarts = 2;
-
     /// <summary>Whether a service or its host has just started.</summary>
     public static bool IsNew(DeploymentState state, string node, NodeRole role) =>
         IsNew(state.Node(node), state.Node(node).Service(role));
@@ -22,9 +19,7 @@ internal static class LostService
     public static ScenarioDraft? Suspended(Situation now)
     {
         var state = now.State;
-        var (node, service) = state.Nodes
-            .SelectMany(node => node.Services.Append(node.Pooler.Value), (node, service) => (node, service))
-            .FirstOrDefault(one => one.service?.Suspended is not null);
+        var (node, service) = AllServices(state).FirstOrDefault(one => one.Service.Suspended is not null);
         if (service is null)
         {
             return null;
@@ -34,7 +29,12 @@ internal static class LostService
         var leader = state.Primary ?? state.Servers.FirstOrDefault(one => state.MemberName(one) == state.Keys?.Leader);
         var isReplaced = service == node.Service(NodeRole.Postgres) && leader is not null && leader.Name != node.Name;
         var signal = isReplaced ? "--signal=KILL" : "--signal=CONT";
-        var loses = state.Primary is null ? "nothing" : now.LossNow();
+        var loses = (isReplaced, state.Primary) switch
+        {
+            (true, _) => $"nothing that {leader} has",
+            (_, null) => "nothing if it continues before Patroni promotes another server",
+            _ => now.LossNow(),
+        };
         var scenario = now.Scenario($"{NameOf(node, service)} on {node} hangs", "nothing", loses) with
         {
             Cause = Causes.Of(node.Name, service),
@@ -47,12 +47,32 @@ internal static class LostService
             : LostZabbix.NameOutageFirst(now, scenario);
     }
 
+    /// <summary>A service answers at this moment, but systemd has had to restart it again and again.</summary>
+    public static ScenarioDraft? Looping(Situation now)
+    {
+        // Zabbix exits by design until its old report has expired, so LostZabbix judges a running one by its log.
+        var (node, service) = AllServices(now.State).FirstOrDefault(one =>
+            one.Service is { IsLooping: true } and not { Role: NodeRole.ZabbixServer, ActiveState: "active" });
+        var alone = "not known yet: systemd has just restarted it, and it counts as up once it keeps running";
+        if (service is null)
+        {
+            return null;
+        }
+
+        return now.Scenario($"{NameOf(node, service)} on {node} keeps restarting", alone, now.LossNow()) with
+        {
+            Cause = Causes.Of(node.Name, service),
+            Decision = $"If it fails again, find the cause on {node}: journalctl -u {service.Unit}",
+            Next = NextCommand.Watch,
+        };
+    }
+
     /// <summary>etcd or Patroni has not answered in time; null if its unit or its log shows a fault.</summary>
     public static ScenarioDraft? Late(Situation now, string node, NodeRole role)
     {
         var state = now.State;
         if (Causes.RequestFailure(state, node, role) is not { IsLate: true } late
-            || state.Node(node).Service(role) is not (null or { ActiveState: "active", Restarts: <= UsualRestarts })
+            || state.Node(node).Service(role) is not (null or { ActiveState: "active", IsLooping: false })
             || state.Node(node).Service(role)?.Error.Value is { IsSpecific: true }
             || Causes.RemedyOf(state, node, role) is not null)
         {
@@ -144,17 +164,21 @@ internal static class LostService
         };
     }
 
+    private static IEnumerable<(NodeReading Node, ServiceReading Service)> AllServices(DeploymentState state) =>
+        state.Nodes.SelectMany(
+            node => node.Services.Append(node.Pooler.Value).OfType<ServiceReading>(), (node, one) => (node, one));
+
     // etcd tells systemd that it has started only once it has a quorum. Until then, systemctl would not return.
     private static bool WaitsForQuorum(DeploymentState state, string node)
     {
         var members = state.Readings.Etcd;
         var others = members.Count(
-            one => one.Name != node && state.Node(one.Name).Service(NodeRole.Etcd) is { IsStopped: false });
+            one => one.Name != node && state.Node(one.Name).Service(NodeRole.Etcd) is { IsDown: false });
         return state.Etcd.HasQuorum is false && (others + 1) * 2 <= (state.Etcd.Voters ?? members.Count);
     }
 
     private static bool IsNew(NodeReading node, ServiceReading? service) => node.Uptime < s_joining
-        || (service is { IsStopped: false, Restarts: <= UsualRestarts } && service.Age < s_joining);
+        || (service is { IsStopped: false, Restarts: <= ServiceReading.UsualRestarts } && service.Age < s_joining);
 
     /// <summary>A start is no evidence that it will succeed. So this promises nothing, and sets a limit.</summary>
     public static ScenarioDraft Joining(string node, ScenarioDraft scenario) => scenario with

@@ -34,7 +34,8 @@ internal static class LostSite
         var state = now.State;
 
         // With the members that are only stopped, etcd may have its quorum again.
-        var present = state.Readings.Etcd.Count(one => state.Has(one.Name, NodeRole.Etcd));
+        var present = state.Readings.Etcd.Count(
+            one => state.Has(one.Name, NodeRole.Etcd) && !LostQuorum.IsDamaged(state.Node(one.Name)));
         if (present == 0 || present * 2 > (state.Etcd.Voters ?? state.Readings.Etcd.Count))
         {
             return null;

@@ -127,6 +127,16 @@ internal sealed class Situation
         return $"the data{since} if {State.Primary} is lost: no standby follows";
     }
 
+    /// <summary>What is lost while Patroni tries to start a server. It may promote another one instead.</summary>
+    public string LossUnlessItStarts(ServerReading server) => Candidate switch
+    {
+        { Loss.IsPossible: false } => "nothing",
+        { } next when next.Next != server =>
+            $"nothing if {server} starts. If {next.Next} is promoted, {next.Loss.Text}",
+        { } next => next.Loss.Text,
+        null => "not known",
+    };
+
     // In the order in which an administrator asks.
     private string[] Evidence()
     {

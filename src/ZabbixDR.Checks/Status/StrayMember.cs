@@ -34,7 +34,7 @@ internal static class StrayMember
         if (member.IsLearner)
         {
             // etcd allows one learner, so this one keeps every other member from returning.
-            var isDown = !state.Answers(node) || state.Node(node).Service(NodeRole.Etcd) is { IsStopped: true };
+            var isDown = !state.Answers(node) || state.Node(node).Service(NodeRole.Etcd) is { IsDown: true };
             return isDown || state.Etcd.LeftOut.Count > 0 ? "it is a learner, and was never promoted" : null;
         }
 

@@ -2,7 +2,6 @@ using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;
-using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -54,6 +53,12 @@ internal static class UnfinishedRun
         Situation now, RunHistory run, RunOptions options, string? full, ScenarioDraft scenario)
     {
         var (state, found) = (now.State, now.State.Leftovers);
+        var choice = options.Choice;
+        if (choice.Action == RunAction.Wait)
+        {
+            return Working(now, run, full, scenario with { Next = choice.Command });
+        }
+
         var missing = options.NoResume is null ? options.Missing : [];
         if (missing.FirstOrDefault(state.Answers) is { } closed)
         {
@@ -71,7 +76,6 @@ internal static class UnfinishedRun
             return LostQuorum.Judge(now)! with { Evidence = scenario.Evidence };
         }
 
-        var choice = options.Choice;
         var mayWork = run.Status == DrRunStatus.Unfinished ? "Make sure that the run is not working any more." : null;
         if (choice.Action == RunAction.StartOver && options is { Instead.Loses: var loses })
         {
@@ -107,7 +111,7 @@ internal static class UnfinishedRun
             Decision = Sentences(
                 mayWork,
                 off is "" ? null : $"Switch {off} on again and ask again, or make sure that it stays off.",
-                full is null ? null : Causes.RemedyOf(FaultKind.DiskFull, full),
+                full is null ? null : FullDisk.RemedyOf(state, full),
                 isInVain ? "The same step would fail again. End the run, unless you have corrected the cause." : null,
                 resumes && off is "" && failure is not null ? "Correct the cause." : null,
                 resumes && found.Loss is { ExceedsConsent: true } ? "Accept the larger loss." : null),
@@ -121,6 +125,17 @@ internal static class UnfinishedRun
                     : null),
         };
     }
+
+    private static ScenarioDraft Working(Situation now, RunHistory run, string? full, ScenarioDraft scenario) =>
+        scenario with
+        {
+            Title = "A recovery is running",
+            Cause = full is null ? null : Causes.OfDisk(now.State, full),
+            Alone = full is null ? "the run continues" : "the run may wait until there is disk space",
+            Loses = run.Plan.Loses ?? "nothing that is in use",
+            Decision = full is null ? null : FullDisk.RemedyOf(now.State, full),
+            Note = "Its own window says what it waits for. To interrupt it, press Ctrl+C there.",
+        };
 
     private static string? Sentences(params string?[] all) =>
         string.Join(' ', all.OfType<string>()) is { Length: > 0 } text ? text : null;

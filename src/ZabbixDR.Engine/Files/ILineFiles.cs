@@ -13,6 +13,13 @@ internal interface ILineFiles
     /// <exception cref="UnauthorizedAccessException">The user may not read a file.</exception>
     IReadOnlyList<(string Name, string Text)> Read();
 
+    /// <summary>Marks a file as in use until the result is disposed, or until this process ends.</summary>
+    /// <returns>Null if it could not be marked.</returns>
+    IDisposable? Hold(string name) => null;
+
+    /// <summary>Whether a process on this machine holds the file.</summary>
+    bool IsHeld(string name) => false;
+
     /// <summary>The path of a file, for messages.</summary>
     string PathOf(string name);
 }

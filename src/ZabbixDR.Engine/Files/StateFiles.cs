@@ -39,6 +39,35 @@ internal sealed class StateFiles : ILineFiles
 
     public string PathOf(string name) => Path.Combine(Folder, name + _extension);
 
+    // .NET takes an exclusive flock for FileShare.None, which the kernel releases when the process dies.
+    public IDisposable? Hold(string name)
+    {
+        try
+        {
+            return new FileStream(
+                MarkOf(name), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, 1, FileOptions.DeleteOnClose);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    public bool IsHeld(string name)
+    {
+        try
+        {
+            File.OpenRead(MarkOf(name)).Dispose();
+            return false;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return error.GetType() == typeof(IOException);
+        }
+    }
+
+    private string MarkOf(string name) => Path.Combine(Folder, $"{name}.held");
+
     private static string StateHome()
     {
         if (OperatingSystem.IsWindows())

@@ -112,7 +112,7 @@ public sealed class DeploymentState
         WasRead(part) ? value : throw new InvalidOperationException($"The state was read without {part}.");
 
     private bool IsEtcdDown(string node) => WasRead(StateParts.Nodes)
-        && (!Answers(node) || Node(node).Service(NodeRole.Etcd) is { IsStopped: true } or { IsConfigured: false });
+        && (!Answers(node) || Node(node).Service(NodeRole.Etcd) is { IsDown: true } or { IsConfigured: false });
 
     // With two etcd clusters, the members of Patroni disagree. The view of the deployment's own cluster counts.
     private PatroniCluster? ReadPatroni(string? leader)

@@ -49,6 +49,12 @@ internal sealed record NodeReading(DrTopologyNode Node, NodeState State, string?
     /// <summary>Only <see cref="Diagnosis.ReadDiagnosis"/> reads them, on the primary.</summary>
     public Diagnosis.WriteBlocks? WriteBlocks { get; init; }
 
+    /// <summary>The data directories that recoveries have kept. They are listed only if their disk is full.</summary>
+    public IReadOnlyList<string> KeptData { get; init; } = [];
+
+    /// <summary>The failures of reads whose result then looks like "nothing is wrong", such as an empty list.</summary>
+    public IReadOnlyList<DrException> Unread { get; init; } = [];
+
     /// <summary>Whether the host is new: a service that does not answer has no data or no configuration.</summary>
     public bool IsBare => Services.Any(service => IsBareFor(service.Role));
 
@@ -83,6 +89,7 @@ internal sealed record NodeReading(DrTopologyNode Node, NodeState State, string?
             HostName = seen.HostName,
             Lock = await held.ConfigureAwait(false),
             Services = services.Value ?? [],
+            Unread = services.Unknown is { } failed ? [failed] : [],
         };
 
         async Task<bool> AnswersAsync() =>

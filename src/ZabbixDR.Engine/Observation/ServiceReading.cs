@@ -16,6 +16,12 @@ namespace ZabbixDR.Engine.Observation;
 /// <param name="Age">The time since it was last started.</param>
 internal sealed record ServiceReading(NodeRole Role, string Unit, string ActiveState, TimeSpan Age)
 {
+    /// <summary>A start may need this many automatic restarts, while the service waits for the others.</summary>
+    public const int UsualRestarts = 2;
+
+    // A service that has been restarted more often counts as up once it has run for this long.
+    private static readonly TimeSpan s_stable = TimeSpan.FromSeconds(20);
+
     private static readonly string s_script = EmbeddedText.Read("service-state.sh");
 
     /// <summary>How often systemd has restarted it since it was started by hand.</summary>
@@ -29,6 +35,9 @@ internal sealed record ServiceReading(NodeRole Role, string Unit, string ActiveS
 
     /// <summary>Whether its data directory has data; null if that was not read.</summary>
     public bool? HasData { get; init; }
+
+    /// <inheritdoc cref="EtcdMemberConfig.HasWalAsync"/>
+    public bool? HasWal { get; init; }
 
     /// <summary>The node's paths; null if they were not read.</summary>
     public NodePaths? Paths { get; init; }
@@ -58,6 +67,17 @@ internal sealed record ServiceReading(NodeRole Role, string Unit, string ActiveS
     public Diagnosis.ServerProgress? Progress { get; init; }
 
     public bool IsStopped => ActiveState is "inactive" or "failed";
+
+    /// <summary>
+    /// Whether it is in a restart loop. systemd never calls such a unit failed if its restarts are slow enough, and
+    /// calls it active or activating for a moment after each one.
+    /// </summary>
+    public bool IsLooping { get; init; }
+
+    public bool IsDown => IsStopped || IsLooping;
+
+    /// <summary>Whether a run has blocked it, so that it cannot be started.</summary>
+    public bool IsBlocked { get; init; }
 
     /// <summary>Whether systemd has just restarted it by itself.</summary>
     public bool HasJustRestarted => Restarts > 0 && Age < ZabbixServerLog.CrashLoop;
@@ -108,16 +128,29 @@ internal sealed record ServiceReading(NodeRole Role, string Unit, string ActiveS
             {
                 IsConfigured = true,
                 HasData = await ExistsAsync($"{config.DataDirectory}/member").ConfigureAwait(false),
+                HasWal = await config.HasWalAsync(node, cancellation).ConfigureAwait(false),
             };
 
         async Task<bool> ExistsAsync(string path) =>
             await NodeFiles.StatAsync(node, path, cancellation).ConfigureAwait(false) is not null;
     }
 
-    private static ServiceReading Parse(NodeRole role, string unit, string[] fields) =>
-        new(role, unit, fields[0], TimeSpan.FromSeconds(long.Parse(fields[1], CultureInfo.InvariantCulture)))
+    /// <summary>Reads a line of service-state.sh.</summary>
+    internal static ServiceReading Parse(NodeRole role, string unit, string[] fields)
+    {
+        var restarts = int.Parse(fields[2], CultureInfo.InvariantCulture);
+        var service = new ServiceReading(role, unit, fields[0], Seconds(fields[1]))
         {
-            Restarts = int.Parse(fields[2], CultureInfo.InvariantCulture),
+            Restarts = restarts,
             SynchronousCommit = fields[3] == "-" ? null : fields[3],
+            IsBlocked = fields[6] == "blocked",
         };
+        return service with
+        {
+            IsLooping = fields[4].StartsWith("auto-restart", StringComparison.Ordinal)
+                || (!service.IsStopped && restarts > UsualRestarts && Seconds(fields[5]) < s_stable),
+        };
+
+        static TimeSpan Seconds(string field) => TimeSpan.FromSeconds(long.Parse(field, CultureInfo.InvariantCulture));
+    }
 }

@@ -5,6 +5,9 @@ internal sealed record RunChoice(RunAction Action, AdvisedCommand Command);
 
 internal enum RunAction
 {
+    /// <summary>The run is still working, so any other action would interrupt it.</summary>
+    Wait,
+
     Resume,
     Undo,
     Abandon,

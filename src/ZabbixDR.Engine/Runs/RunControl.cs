@@ -135,7 +135,7 @@ public static class RunControl
         var nodes = await RunNodes.ReachAsync(deployment, tried, permit, needed, messages, cancellation)
             .ConfigureAwait(false);
         history.RequireKnownTo(left.Select(step => step.Node!).Where(nodes.IsReached));
-        var journal = new JournalCopies(nodes, deployment.Journals, history.Lines, messages);
+        using var journal = new JournalCopies(nodes, deployment.Journals, history.Lines, messages);
         var executor = new RunExecutor(WorkOf, history, journal, nodes, onStep)
         {
             Services = step => ServiceWatch.Of(deployment, nodes, history.Plan.Id, (RunStep)step).ReadAsync,
@@ -152,6 +152,7 @@ public static class RunControl
         async Task<RunLeftovers> ObserveAsync(CancellationToken stop)
         {
             var found = await ReadLeftovers.AllAsync(deployment, fenced, stop).ConfigureAwait(false);
+            found = found with { Working = [] };
             found = await ReadLeftovers.AddQuorumAsync(deployment, found, stop).ConfigureAwait(false);
             return await ReadLeftovers.AddTrialAsync(deployment, found, stop).ConfigureAwait(false);
         }

@@ -107,6 +107,7 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
     /// <summary>What to do with the run. Every output leads with this choice, and names the others after it.</summary>
     public RunChoice Choice => this switch
     {
+        _ when found.Working.Contains(Id) => new(RunAction.Wait, RunCommands.Show(Id)),
         { Instead: { } next, HasEnded: false, Missing: [], NoResume: null } =>
             new(RunAction.StartOver, ((next.UndoesFirst ? Undo : null) ?? Abandon).Then(next.Command)),
         { Resume: { } resume, IsResumeInVain: false } => new(RunAction.Resume, resume),
@@ -122,6 +123,11 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
     {
         get
         {
+            if (Choice.Action == RunAction.Wait)
+            {
+                return "The run is still working on this management host. Wait until it ends.";
+            }
+
             if (Choice is { Action: RunAction.StartOver, Command: var commands })
             {
                 return Instead!.Advise(commands)

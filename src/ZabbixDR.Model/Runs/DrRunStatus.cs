@@ -18,6 +18,6 @@ public enum DrRunStatus
     /// </summary>
     Abandoned,
 
-    /// <summary>Another run undoes this one, or has done so: see <c>UndoneBy</c>.</summary>
+    /// <summary>Another run undoes this one, or has done so, and was not abandoned: see <c>UndoneBy</c>.</summary>
     Undone,
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Tests.Nodes;
 
 namespace ZabbixDR.Engine.Tests.Observation;
@@ -27,7 +28,8 @@ public sealed class ServiceStateScriptTests : IDisposable
             : $"EnvironmentFiles={_folder}/missing (ignore_errors=yes)\n"
                 + $"EnvironmentFiles={Write("our * settings", file)} (ignore_errors=no)\n";
         Write("a", $"NRestarts=2\nEnvironment={variables}\n{files}ActiveState=active\nActiveEnterTimestampMonotonic=0");
-        Write("b", "Environment=\nActiveState=inactive\nActiveEnterTimestampMonotonic=5000000");
+        Write("b", "Environment=\nActiveState=inactive\nActiveEnterTimestampMonotonic=5000000\n"
+            + "SubState=dead\nDropInPaths=/run/a.conf /etc/systemd/system/b.d/zabbixdr-fence.conf");
         File.SetUnixFileMode(
             Write("systemctl", $"#!/bin/sh\nshift $(($# - 1)); cat {_folder}/$1"),
             UnixFileMode.UserRead | UnixFileMode.UserExecute);
@@ -38,8 +40,25 @@ public sealed class ServiceStateScriptTests : IDisposable
 
         Assert.Equal(
             [$"active 2 {expected}", "inactive 0 -"], units.Select(unit => $"{unit[0]} {unit[2]} {unit[3]}"));
+        Assert.Equal(["- -", "dead blocked"], units.Select(unit => $"{unit[4]} {unit[6]}"));
         var ages = units.ConvertAll(unit => long.Parse(unit[1], CultureInfo.InvariantCulture));
         Assert.Equal(5, ages[0] - ages[1]);
+    }
+
+    [Theory]
+    [InlineData("activating", "auto-restart", 1, 9, true)]
+    [InlineData("activating", "auto-restart-queued", 1, 9, true)]
+    [InlineData("activating", "start", 40, 1, true)]
+    [InlineData("active", "running", 40, 1, true)]
+    [InlineData("active", "running", 40, 30, false)]
+    [InlineData("activating", "start", 1, 1, false)]
+    [InlineData("failed", "failed", 5, 1, false)]
+    public void A_restart_loop_is_seen_in_each_of_its_phases(
+        string state, string substate, int restarts, int seconds, bool isLooping)
+    {
+        var line = $"{state} 9000 {restarts} - {substate} {seconds} -";
+
+        Assert.Equal(isLooping, ServiceReading.Parse(NodeRole.Etcd, "etcd.service", line.Split(' ')).IsLooping);
     }
 
     private string Write(string name, string text)

@@ -1,8 +1,10 @@
 using System.Text.Json;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Status;
 using ZabbixDR.Engine.Tests.Observation;
+
 using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
 
 namespace ZabbixDR.Engine.Tests.Status;
@@ -37,6 +39,21 @@ public sealed class LostQuorumTests
     [Fact]
     public void The_start_of_the_first_member_does_not_wait_for_the_quorum() =>
         Assert.Equal("ssh etcd-1.example sudo systemctl start --no-block etcd", JudgeScenario.Of(s_etcdDown).Next);
+
+    [Theory]
+    [InlineData(false, "etcd has no quorum: no member has data", "Restore-EtcdSnapshot -Fresh")]
+    [InlineData(true, "etcd has no quorum", "ssh etcd-1.example sudo journalctl --no-pager -n 50 -u etcd.service")]
+    public void Members_in_a_restart_loop_are_down(bool haveData, string title, string next)
+    {
+        var state = s_etcdDown.Stopped.Aggregate(
+            (DeploymentState)s_etcdDown,
+            (all, node) => all.WithService(
+                node, unit => unit with { ActiveState = "activating", IsLooping = true, HasWal = haveData }));
+
+        var scenario = JudgeScenario.Of(state);
+
+        Assert.Equal((title, next), (scenario.Title, scenario.Next));
+    }
 
     // The primary still accepts writes, and its Patroni cannot read the cluster.
     private static string Alone(SampleDeployment sample, string? config, string status, string[]? known = null)

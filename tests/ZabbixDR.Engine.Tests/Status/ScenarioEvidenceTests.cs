@@ -36,6 +36,19 @@ public sealed class ScenarioEvidenceTests
         Assert.Contains("Never delete files in pg_wal", scenario.Decision, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(null, "ssh pg-siteB.example sudo du -x --max-depth=5 -h --threshold=47185920 /data")]
+    [InlineData("/data/main.before-1", "Get-PgKeptData pg-siteB")]
+    public void The_next_command_shows_what_fills_a_disk(string? kept, string next)
+    {
+        var state = s_healthy.WhereNode(B, node => node with { KeptData = kept is null ? [] : [kept] });
+
+        var scenario = JudgeScenario.Of(state.WithWalDisk(B, MiB));
+
+        Assert.Equal(next, scenario.Next);
+        Assert.EndsWith(kept ?? "free", scenario.Cause, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void No_monitoring_is_named_and_repaired_before_a_stopped_standby()
     {

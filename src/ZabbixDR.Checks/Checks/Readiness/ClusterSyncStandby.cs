@@ -60,6 +60,8 @@ internal sealed class ClusterSyncStandby : StateCheck
         var steps = state.Servers.Except(state.Writers).Select(standby => standby switch
         {
             _ when !state.Answers(standby.Name) => $"Start the host {standby}.",
+            _ when state.Node(standby.Name).Service(NodeRole.Postgres) is { IsBlocked: true } =>
+                $"A recovery has blocked Patroni on {standby}: Get-DrScenario gives the next command.",
             _ when state.Node(standby.Name).Service(NodeRole.Postgres) is { IsStopped: true } =>
                 $"Start Patroni on {standby}.",
             _ when state.IsFollowing(standby) =>

@@ -18,12 +18,12 @@ internal sealed class ZabbixServers : StateCheck
             ? null
             : "no node in the topology file has the role zabbix-server");
 
-    public override StateParts Parts => StateParts.Zabbix;
+    public override StateParts Parts => StateParts.Zabbix | StateParts.Nodes;
 
     public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits) =>
         state.Zabbix.Source is null
             ? state.Servers.Select(one => Verdict.Unknown(one.HaNodes.Unknown!) with { Node = one.Name })
-            : [Evaluate(state.Readings.Zabbix.Count, state.Zabbix.Reports)];
+            : [UnlessBlocked(state, Evaluate(state.Readings.Zabbix.Count, state.Zabbix.Reports))];
 
     /// <summary>The result.</summary>
     /// <param name="servers">The number of Zabbix servers in the topology.</param>
@@ -42,6 +42,15 @@ internal sealed class ZabbixServers : StateCheck
             ? Verdict.Pass(null, expected, actual)
             : Verdict.Fail(null, expected, actual, "no standby can take over from the active Zabbix server", Remedy);
     }
+
+    private static DrCheck UnlessBlocked(DeploymentState state, DrCheck result) =>
+        result.Status == CheckStatus.Fail
+        && state.Nodes.FirstOrDefault(one => one.Service(NodeRole.ZabbixServer) is { IsBlocked: true }) is { } node
+            ? result with
+            {
+                Remediation = $"A recovery has blocked Zabbix on {node}: Get-DrScenario gives the next command.",
+            }
+            : result;
 
     private static string Describe(ZabbixHaNode node)
     {

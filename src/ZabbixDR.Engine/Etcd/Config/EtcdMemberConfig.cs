@@ -60,6 +60,17 @@ internal sealed record EtcdMemberConfig(
     public static Task<EtcdMemberConfig> ReadAsync(INode node, string unit, CancellationToken cancellation) =>
         ReadAsync(node, unit, [], path => NodeFiles.ReadTextAsync(node, path, cancellation), cancellation);
 
+    /// <summary>
+    /// Whether the member has a WAL file. Without one, etcd starts as a new member (wal.Exist). A failed start on an
+    /// empty directory leaves member/snap/db behind, so the directory alone proves no data.
+    /// </summary>
+    public async Task<bool> HasWalAsync(INode node, CancellationToken cancellation)
+    {
+        var names = await NodeFiles.NamesAsync(node, WalDirectory ?? $"{DataDirectory}/member/wal", cancellation)
+            .ConfigureAwait(false);
+        return names.Any(name => name.EndsWith(".wal", StringComparison.Ordinal));
+    }
+
     /// <summary>Reads the settings that will be in force once an archive's files are on the node.</summary>
     /// <param name="node">The node. It need not have the unit.</param>
     /// <param name="unit">The unit.</param>

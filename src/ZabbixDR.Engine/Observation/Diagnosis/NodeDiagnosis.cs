@@ -35,15 +35,17 @@ internal sealed class NodeDiagnosis(DeploymentSession deployment, DeploymentStat
         var pooler = ReadPoolerAsync();
         var (stopFiles, blocks) = (ReadStopFilesAsync(), ReadBlocksAsync());
         var services = await Task.WhenAll(reading.Services.Select(DiagnoseAsync)).ConfigureAwait(false);
-        var processes = (await suspended.ConfigureAwait(false)).Value;
+        var (processes, unlisted) = await suspended.ConfigureAwait(false);
+        var (stopped, blocked) = (await stopFiles.ConfigureAwait(false), await blocks.ConfigureAwait(false));
         var (unit, unread) = await pooler.ConfigureAwait(false);
         return reading with
         {
             Disks = await disks.ConfigureAwait(false),
             Services = [.. services.Select(WithSuspended)],
             Pooler = new(unit is null ? null : WithSuspended(unit), unread),
-            StopFiles = (await stopFiles.ConfigureAwait(false)).Value ?? [],
-            WriteBlocks = (await blocks.ConfigureAwait(false)).Value,
+            StopFiles = stopped.Value ?? [],
+            WriteBlocks = blocked.Value,
+            Unread = [.. reading.Unread, .. new[] { unlisted, stopped.Unknown, blocked.Unknown }.OfType<DrException>()],
         };
 
         ServiceReading WithSuspended(ServiceReading service) =>

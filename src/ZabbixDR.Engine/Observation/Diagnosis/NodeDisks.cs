@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Observation.Diagnosis;
@@ -39,6 +40,31 @@ internal static class NodeDisks
         return read ?? await AsAsync(null).ConfigureAwait(false);
     }
 
+    /// <summary>Adds the directories that recoveries have kept on a node whose data disk is full.</summary>
+    public static async Task<NodeReading> WithKeptDataAsync(DeploymentState state, INode node, Deadline deadline)
+    {
+        var reading = state.Node(node.Name);
+        if (FindFull(state, node.Name) is not { } disk || !node.Definition.Roles.Contains(NodeRole.Postgres)
+            || state.Topology.Postgres is not { MonitorUser: null } postgres || !HoldsData(state, node.Name, disk))
+        {
+            return reading;
+        }
+
+        var (kept, _) = await deadline.AskAsync(node.Name, "Looking for kept data", ListAsync).ConfigureAwait(false);
+        return reading with { KeptData = [.. kept?.Select(one => one.Path) ?? []] };
+
+        async Task<IReadOnlyList<(string Path, string Run)>> ListAsync(CancellationToken stop)
+        {
+            var paths = new NodePaths(state.Topology, await NodePlatform.ReadAsync(node, stop).ConfigureAwait(false));
+            var follow = new ObservingCommand("realpath", "-m", "--", paths.PostgresDataDirectory!)
+            {
+                User = postgres.User,
+            };
+            var data = (await node.RunAsync(follow, stop).ConfigureAwait(false)).Lines[0];
+            return await KeptDirectories.ListAsync(node, data, stop).ConfigureAwait(false);
+        }
+    }
+
     public static bool HoldsWal(DiskSpace disk) => disk.Path.EndsWith("/pg_wal", StringComparison.Ordinal);
 
     /// <summary>Whether a file system of a server holds its WAL or its data, which are the first two paths.</summary>
@@ -60,8 +86,10 @@ internal static class NodeDisks
         static long LeastOf(DiskSpace disk) => Math.Min(LeastForData, (disk.Size ?? 0) / 100);
     }
 
+    public static bool LacksInodes(DiskSpace disk) => disk.FreeInodes < LeastInodes;
+
     /// <summary>What is left on a file system.</summary>
-    public static string Describe(DiskSpace disk) => disk.FreeInodes < LeastInodes
+    public static string Describe(DiskSpace disk) => LacksInodes(disk)
         ? $"{disk.MountPoint} has {disk.FreeInodes} free inodes"
         : $"{disk.MountPoint} has {ByteSize.ToText(disk.Free ?? 0)} of {ByteSize.ToText(disk.Size ?? 0)} free";
 }

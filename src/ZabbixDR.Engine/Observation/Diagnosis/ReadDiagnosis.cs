@@ -30,6 +30,9 @@ public static class ReadDiagnosis
             Servers = await servers.ConfigureAwait(false),
             Collection = await values.ConfigureAwait(false),
         });
+        var kept = diagnosed.Nodes
+            .Select(one => NodeDisks.WithKeptDataAsync(diagnosed, deployment.Nodes.Get(one.Name), deadline));
+        diagnosed = new(diagnosed.Readings with { Nodes = await Task.WhenAll(kept).ConfigureAwait(false) });
         return RunDiagnosis.With(diagnosed, await runs.ConfigureAwait(false));
     }
 

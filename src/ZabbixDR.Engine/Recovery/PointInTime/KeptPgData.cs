@@ -7,6 +7,7 @@ using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime;
@@ -14,9 +15,6 @@ namespace ZabbixDR.Engine.Recovery.PointInTime;
 /// <summary>Lists and removes the data directories that recoveries kept beside those in use.</summary>
 public static class KeptPgData
 {
-    // After DATADIRECTORY: the data from before a recovery, the restored data of an undone run, the WAL of a foreign
-    // timeline, and the restored data of a run that was given up without an undo.
-    private static readonly string[] s_marks = [".before-", ".undone-", ".foreign-", ".new-"];
     private static readonly TimeSpan s_measuring = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan s_removal = TimeSpan.FromHours(1);
 
@@ -123,19 +121,7 @@ public static class KeptPgData
         var user = deployment.Topology.Postgres!.User;
         var data = await ServerToRecover
             .FollowAsync(node, paths.PostgresDataDirectory!.TrimEnd('/'), user, cancellation).ConfigureAwait(false);
-        var parent = data[..Math.Max(1, data.LastIndexOf('/'))];
-
-        var files = await NodeFiles.ListAsync(node, parent, cancellation).ConfigureAwait(false);
-        return
-        [
-            .. from file in files
-               where file.Kind == NodeFileKind.Directory
-               from mark in s_marks
-               where file.Path.StartsWith(data + mark, StringComparison.Ordinal)
-               let run = file.Path[(data.Length + mark.Length)..]
-               where RunIdentity.IsId(run)
-               select (file.Path, run),
-        ];
+        return await KeptDirectories.ListAsync(node, data, cancellation).ConfigureAwait(false);
     }
 
     private static async Task<long?> SizeAsync(

@@ -11,13 +11,14 @@ namespace ZabbixDR.Engine.Runs.Journals;
 /// takes the lock, every node gets a copy, because a run that is resumed from another machine changes no node that does
 /// not know the plan.
 /// </summary>
-internal sealed class JournalCopies : IJournalCopies
+internal sealed class JournalCopies : IJournalCopies, IDisposable
 {
     private readonly RunNodes _nodes;
     private readonly ILineFiles _here;
     private readonly ArrayBufferWriter<byte> _text = new();
     private readonly IProgress<OperationMessage>? _messages;
     private readonly ConcurrentDictionary<string, NodeCopy> _copies = new(StringComparer.Ordinal);
+    private IDisposable? _held;
 
     /// <summary>Opens a journal.</summary>
     /// <param name="nodes">The nodes.</param>
@@ -43,6 +44,9 @@ internal sealed class JournalCopies : IJournalCopies
         {
             RunJournals.AppendHere(_here, line);
             Add(line);
+
+            // The journal alone does not tell a run that waits from one whose process has died.
+            _held ??= _here.Hold(line.Run);
         }
 
         if (!_nodes.IsTaken || line is { Event: JournalEvent.Ended, Status: not DrStepStatus.Failed })
@@ -66,6 +70,8 @@ internal sealed class JournalCopies : IJournalCopies
 
         await Task.WhenAll(copies).ConfigureAwait(false);
     }
+
+    public void Dispose() => _held?.Dispose();
 
     // Another version may have written a line, and must find in it what this one does not know.
     private void Add(JournalLine line) => _text.Write(Encoding.UTF8.GetBytes($"{line.Text ?? line.ToJson()}\n"));

@@ -46,6 +46,9 @@ internal sealed class RunHistory
     /// <summary>The run that undoes or has undone this one; null if there is none.</summary>
     public string? UndoneBy { get; set; }
 
+    /// <summary>The history of <see cref="UndoneBy"/>; null if it is not known.</summary>
+    public RunHistory? Undo { get; set; }
+
     /// <summary>The first later run that has changed what this one relies on; null if there is none.</summary>
     public string? OvertakenBy { get; set; }
 
@@ -65,6 +68,10 @@ internal sealed class RunHistory
 
     public DrRunStatus Status => this switch
     {
+        { Undo: { Status: DrRunStatus.Abandoned, HasChangedAnything: false }, HasSucceeded: true } =>
+            DrRunStatus.Succeeded,
+        { Undo.Status: DrRunStatus.Abandoned } => DrRunStatus.Abandoned,
+        { UndoneBy: not null, Plan.Undoes: not null, HasSucceeded: false } => DrRunStatus.Abandoned,
         { UndoneBy: not null } => DrRunStatus.Undone,
         { Abandonment: not null } or { OvertakenBy: not null, HasSucceeded: false } => DrRunStatus.Abandoned,
         _ => LastOfRun?.Outcome ?? DrRunStatus.Unfinished,

@@ -13,7 +13,7 @@ internal static class RunSuccession
         {
             foreach (var undone in histories.Where(run => run.Plan.Id == undos.Key).Concat(undos.SkipLast(1)))
             {
-                undone.UndoneBy = undos.Last().Plan.Id;
+                (undone.UndoneBy, undone.Undo) = (undos.Last().Plan.Id, undos.Last());
             }
         }
 

@@ -72,7 +72,9 @@ internal static class ReadLeftovers
     {
         var nodes = deployment.Nodes.All.ExceptBy(found.Silent, node => node.Name);
         var (runs, failures) = await KnownRuns.ReadAsync(deployment, cancellation, nodes).ConfigureAwait(false);
-        found = found with { Runs = runs, Failures = [.. found.Failures, .. failures] };
+        var working = runs.Where(run => run.Status == DrRunStatus.Unfinished).Select(run => run.Plan.Id)
+            .Where(deployment.Journals.IsHeld);
+        found = found with { Runs = runs, Working = [.. working], Failures = [.. found.Failures, .. failures] };
         return found with { Blocks = [.. found.Blocks.Select(block => block with { Data = found.DataBehind(block) })] };
     }
 

@@ -12,6 +12,9 @@ internal sealed record RunLeftovers
 
     public IReadOnlyList<RunHistory> Runs { get; init; } = [];
 
+    /// <summary>The runs that a process of this user on the management host is still working on.</summary>
+    public IReadOnlyList<string> Working { get; init; } = [];
+
     /// <summary>The lock of each node that was read, free or not.</summary>
     public IReadOnlyList<DrLock> Locks { get; init; } = [];
 

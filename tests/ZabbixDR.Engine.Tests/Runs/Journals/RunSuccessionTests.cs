@@ -1,6 +1,9 @@
+using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;
+using ZabbixDR.Engine.Status;
+using ZabbixDR.Engine.Tests.Observation;
 
 namespace ZabbixDR.Engine.Tests.Runs.Journals;
 
@@ -51,6 +54,53 @@ public sealed class RunSuccessionTests
         RunSuccession.Relate([first, second]);
 
         Assert.Equal((DrRunStatus.Succeeded, can), (first.Status, first.Describe().CanUndo));
+    }
+
+    [Theory]
+    [InlineData(DrRunStatus.Succeeded, DrRunStatus.Undone)]
+    [InlineData(DrRunStatus.Failed, DrRunStatus.Undone)]
+    [InlineData(DrRunStatus.Abandoned, DrRunStatus.Abandoned)]
+    public void A_run_whose_undo_was_abandoned_is_not_undone(DrRunStatus outcome, DrRunStatus shown)
+    {
+        var run = Read("overtaken/first");
+        var undo = Read("finished/PointInTime", line => line with
+        {
+            Plan = line.Plan is { } plan ? plan with { Undoes = run.Plan.Id } : null,
+            Outcome = line.Outcome is null ? null : outcome,
+        });
+
+        RunSuccession.Relate([run, undo]);
+
+        Assert.Equal(shown, run.Status);
+    }
+
+    [Theory]
+    [InlineData(1, false, "Resume-DrRun")]
+    [InlineData(2, false, "Undo-DrRun")]
+    [InlineData(2, true, "Get-DrRun")]
+    public void The_scenario_and_the_errors_lead_with_the_same_command(int failures, bool isWorking, string cmdlet)
+    {
+        var run = Read("overtaken/first");
+        var failure = run.Lines[^1] with
+        {
+            Event = JournalEvent.Ended,
+            Step = run.StepsLeft.First().Id,
+            Status = DrStepStatus.Failed,
+            Facts = new Dictionary<string, string> { [JournalLine.ErrorFact] = "AnyError" },
+        };
+        Enumerable.Repeat(failure, failures).ToList().ForEach(run.Add);
+        var found = new RunLeftovers
+        {
+            Runs = [run],
+            Locks = [new DrLock { Node = SampleDeployment.A, Run = run.Plan.Id, FencingNumber = 1 }],
+            Working = isWorking ? [run.Plan.Id] : [],
+        };
+
+        var scenario = JudgeScenario.Of(new SampleDeployment().Where(all => all with { Leftovers = found }));
+
+        Assert.Equal($"{cmdlet} {run.Plan.Id}", scenario.Next);
+        Assert.Equal(
+            isWorking ? "" : cmdlet, Regex.Match(new RunOptions(run, found).Advice, @"\w+-DrRun").Value);
     }
 
     private static RunHistory Read(string name, Func<JournalLine, JournalLine>? change = null, string place = "node")

@@ -75,7 +75,7 @@ internal sealed record MemberToRejoin(INode Node, string Unit, EtcdMemberConfig 
     public async Task<long> RequireRoomAsync(CancellationToken cancellation)
     {
         var size = await ReadSizeAsync(cancellation).ConfigureAwait(false);
-        if (size == 0)
+        if (size == 0 || !await Config.HasWalAsync(Node, cancellation).ConfigureAwait(false))
         {
             throw EtcdRepairErrors.EtcdSurvivorHasNoData(Node.Name, MemberPath);
         }
