@@ -62,7 +62,7 @@ internal sealed class ActiveHalf(
             if (scenario.HasDecision) await undoAsync();
             isCorrected |= scenario.HasDecision;
             var isReading = scenario.Next.Split('-')[0] is "Get" or "Test" or "Debug" or "Find"
-                || FaultCell.Matches(scenario.Next, @"\b(journalctl|tail|df|status)\b");
+                || FaultCell.Matches(scenario.Next, @"\b(journalctl|tail|df|du|status)\b");
             if (scenario.IsWait || (isReading && typed.Contains(scenario.Next)))
             {
                 await Task.Delay(s_waitPause, cancellation);

@@ -24,7 +24,14 @@ internal static class FaultTable
     private const string NoClient = "No client connects to the standby. After a failover, it is the primary's cell.";
 
     public static IReadOnlyList<FaultCell> Cells { get; } =
-        [.. OfPrimary, .. OfStandby, .. OfPatroni, .. OfEtcd, .. OfPgBackRest, .. OfPgBouncer, .. OfZabbix];
+        [.. OfPrimary, .. OfStandby, .. OfPatroni, .. OfEtcd, .. OfPgBackRest, .. OfPgBouncer, .. OfZabbix, Wiped];
+
+    private static FaultCell Wiped => new(Etcd, DataDamaged, "no member has data")
+    {
+        Name = "data-wiped",
+        NeverLatent = "The members stop when their data is removed.",
+        Cure = "Restore-EtcdSnapshot",
+    };
 
     private static FaultCell[] OfPrimary =>
     [

@@ -100,6 +100,27 @@ data_damaged_undo() {
     rm -r "$STATE/wal"
 }
 
+# A member that is told to join an existing cluster fails to start, and systemd restarts it for ever.
+data_wiped_prepare_on_etcd() {
+    keep "$ETCD_FILE"
+    sed -i -E '/^(initial-cluster-state|ETCD_INITIAL_CLUSTER_STATE)/s/new/existing/' "$ETCD_FILE"
+    mkdir -p /run/systemd/system/etcd.service.d
+    printf '[Service]\nRestart=always\nRestartSec=10\n' >/run/systemd/system/etcd.service.d/always.conf
+    systemctl daemon-reload
+}
+data_wiped_activate_on_etcd() {
+    systemctl kill --signal=KILL etcd
+    rm -r "$ETCD_DATA/member"
+    await_log 'cannot fetch cluster info'
+}
+# Only a restore brings the data back.
+data_wiped_undo() { :; }
+data_wiped_clean_on_etcd() {
+    restore "$ETCD_FILE"
+    rm /run/systemd/system/etcd.service.d/always.conf
+    systemctl daemon-reload
+}
+
 process_stopped_cause() { systemctl -q disable etcd; }
 process_stopped_activate() { systemctl stop etcd; }
 process_stopped_undo() { systemctl -q enable etcd && start etcd; }
