@@ -60,9 +60,15 @@ public static class DiscoverTopology
             "postgres",
             "The pooler could not be read; add it to the file.",
             () => DiscoverPooler.RunAsync(servers.Prepend(node).Distinct(), cancellation)).ConfigureAwait(false);
-        var (zabbix, database) = await new DiscoverZabbix(found, postgres).RunAsync(cancellation).ConfigureAwait(false);
+        var search = new DiscoverZabbix(found, postgres);
+        var (zabbix, database) = await search.RunAsync(cancellation).ConfigureAwait(false);
         var backups = await new DiscoverPgBackRest(found, postgres).RunAsync(servers, cancellation)
             .ConfigureAwait(false);
+        await found.OrWarnAsync(
+            "nodes",
+            "The load balancers could not be searched; add them to the file, with roles: [].",
+            async () => await new DiscoverLoadBalancers(found, patroni.RestPort)
+                .RunAsync(search.ClientAddresses, cancellation).ConfigureAwait(false)).ConfigureAwait(false);
         if (!found.Hosts.Exists(host => host.Role == NodeRole.ZabbixServer))
         {
             found.Warn("nodes", "No Zabbix server was found. Add each one, so that a recovery stops and starts it.");

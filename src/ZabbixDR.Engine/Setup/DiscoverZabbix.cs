@@ -15,6 +15,9 @@ internal sealed class DiscoverZabbix(DiscoveredDeployment found, PostgresSetting
 
     private ZabbixSettings _settings = new();
 
+    /// <summary>The addresses from which Zabbix's database has sessions.</summary>
+    public IReadOnlyList<string> ClientAddresses { get; private set; } = [];
+
     /// <summary>The settings, null if all are the defaults; and the name of the database.</summary>
     public async Task<(ZabbixSettings?, string Database)> RunAsync(CancellationToken cancellation)
     {
@@ -59,10 +62,10 @@ internal sealed class DiscoverZabbix(DiscoveredDeployment found, PostgresSetting
 
     private async Task AddAsync(string database, IReadOnlyList<ZabbixHaNode> servers, CancellationToken cancellation)
     {
-        var clients = await ListAsync(database, Clients, cancellation).ConfigureAwait(false);
+        ClientAddresses = await ListAsync(database, Clients, cancellation).ConfigureAwait(false);
         foreach (var server in Current(servers))
         {
-            await AddAsync(server, clients, cancellation).ConfigureAwait(false);
+            await AddAsync(server, ClientAddresses, cancellation).ConfigureAwait(false);
         }
 
         var proxies = await found.OrWarnAsync(
@@ -96,12 +99,6 @@ internal sealed class DiscoverZabbix(DiscoveredDeployment found, PostgresSetting
         }
 
         var database = node is null ? null : await VirtualAddressAsync(file, cancellation).ConfigureAwait(false);
-        if (database is not null)
-        {
-            found.Notes.TryAdd(
-                "nodes", "A load balancer on a host of its own has no backup until you add it here, with roles: [].");
-        }
-
         var host = new DiscoveredHost(name, node?.Definition.Address ?? server.Address, NodeRole.ZabbixServer);
         var reached = await found.AddAsync([host with { Database = database }], cancellation).ConfigureAwait(false);
         if (node is null && reached.Count > 0)

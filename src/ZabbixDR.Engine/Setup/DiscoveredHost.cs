@@ -3,8 +3,8 @@ namespace ZabbixDR.Engine.Setup;
 /// <summary>A host in one of its roles.</summary>
 /// <param name="Name">The name of its member, HA node or proxy.</param>
 /// <param name="Address">Its address for SSH.</param>
-/// <param name="Role">The role.</param>
-internal sealed record DiscoveredHost(string Name, string Address, NodeRole Role)
+/// <param name="Role">The role; null for a load balancer, which has none.</param>
+internal sealed record DiscoveredHost(string Name, string Address, NodeRole? Role)
 {
     /// <summary>Its SSH port; null for the default.</summary>
     public int? SshPort { get; init; }

@@ -15,18 +15,19 @@ internal static partial class DiscoveredLayout
         foreach (var host in hosts)
         {
             var name = SafeName.From(host.Name);
+            NodeRole[] roles = host.Role is { } role ? [role] : [];
             if (FindNode(nodes, host, name) is >= 0 and var same)
             {
                 // A member of etcd with another name than its node is recognized by its address alone.
                 var (ip, node) = nodes[same];
                 var address = host.Role == NodeRole.Etcd && node.Name != name ? host.Address : node.Address;
-                nodes[same] = (ip, node with { Address = address, Roles = [.. node.Roles.Union([host.Role])] });
+                nodes[same] = (ip, node with { Address = address, Roles = [.. node.Roles.Union(roles)] });
                 continue;
             }
 
             var free = Enumerable.Range(2, nodes.Count).Select(number => $"{name}-{number}").Prepend(name)
                 .First(candidate => !nodes.Exists(one => IsNamed(one.Node, candidate)));
-            nodes.Add((host.Ip, new DrTopologyNode(free, sites[host.Ip], host.Address, host.SshPort, [host.Role])));
+            nodes.Add((host.Ip, new DrTopologyNode(free, sites[host.Ip], host.Address, host.SshPort, roles)));
         }
 
         var names = nodes.Select(one => one.Node.Site).Distinct().Order(StringComparer.Ordinal);
@@ -46,8 +47,8 @@ internal static partial class DiscoveredLayout
             one => IsNamed(one.Node, name) && (one.Ip == host.Ip || host.Role == NodeRole.Etcd));
         return named >= 0 ? named : nodes.FindIndex(one => one.Ip == host.Ip && MayShare(one.Node));
 
-        bool MayShare(DrTopologyNode node) => host.Role is NodeRole.Proxy or NodeRole.Repository
-            || (node.SshPort == host.SshPort && !node.Roles.Contains(host.Role));
+        bool MayShare(DrTopologyNode node) => host.Role is null or NodeRole.Proxy or NodeRole.Repository
+            || (node.SshPort == host.SshPort && !node.Roles.Contains(host.Role.Value));
     }
 
     private static bool IsNamed(DrTopologyNode node, string name) =>

@@ -14,9 +14,10 @@ namespace ZabbixDR.Commands.Setup;
 /// </summary>
 /// <remarks>
 /// <para>With -FromNode, it logs in to a node that runs Patroni, and then to the hosts that it learns of: the members
-/// of Patroni and etcd, repository hosts, and the Zabbix servers and proxies in the database. It finds their logins,
-/// ports and paths, PgBouncer, and each site's virtual address of the database. It changes nothing there. Beside the
-/// file, it creates the folders for snapshots and archives. Supply the secrets, then run Test-DrTopology.</para>
+/// of Patroni and etcd, repository hosts, the Zabbix servers and proxies in the database, and the load balancers that
+/// hold a virtual address of the database. It finds their logins, ports and paths, PgBouncer, and each site's virtual
+/// address. It changes nothing there. Beside the file, it creates the folders for snapshots and archives. Supply the
+/// secrets, then run Test-DrTopology.</para>
 /// <para>The file contains no secret. Where one is needed, it names an environment variable, or a file in
 /// -SecretDirectory. Comments mark what could not be found out. An editor can check the file with the schema in the
 /// module's folder: zabbixdr.schema.json.</para>
