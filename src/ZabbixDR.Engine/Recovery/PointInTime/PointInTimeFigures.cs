@@ -88,13 +88,36 @@ internal sealed class PointInTimeFigures(PointInTimeRequest request, RunHistory 
         return new RunFigures
         {
             LastCommit = last,
-            Lost = ReplaysAll ? TimeSpan.Zero : RunFigures.Between(reached, last),
+            Lost = LostAfter(reached, last),
 
             // A database that nobody wrote to was not down before the run stopped it.
             Outage = RunFigures.Between(last < stopping ? stopping : last, Writable),
             ZabbixOutage = RunFigures.Between(stopping, _times.ServingAt(Plan.First<WaitForZabbix>())),
             RecoveryTime = recoveryTime,
         };
+    }
+
+    // If archiving has failed, the end of the archive is not the end of the old primary's WAL. And the time of its stop
+    // is by another clock than its commits, so only the time of its last commit can show that nothing is lost.
+    private TimeSpan? LostAfter(DateTimeOffset? reached, DateTimeOffset? last)
+    {
+        if (ReplaysAll)
+        {
+            return HasReplayedToShutdown() ? TimeSpan.Zero : null;
+        }
+
+        return last > reached || _times.Time(FinalCommit) is not null ? RunFigures.Between(reached, last) : null;
+    }
+
+    // At a clean shutdown, PostgreSQL closes its segment for the archive, and writes the checkpoint as the first record
+    // of the next one (ShutdownXLOG in xlog.c). A recovery that has reached the closed segment has every commit.
+    private bool HasReplayedToShutdown()
+    {
+        const long Segment = 16 << 20, Header = 40;
+        var last = history.Lines.Select(line => line.Facts?.GetValueOrDefault(StopLeftoverServer.CheckpointFact))
+            .OfType<string>().Max(text => (long?)PgLsn.Parse(text).Position);
+        return last % Segment == Header && _times.Fact(PointInTimeFacts.ReachedLsn) is { } replayed
+            && PgLsn.Parse(replayed).Position >= last - Header - Segment;
     }
 
     // With synchronous_mode_strict, commits need a standby. The plan then waits for one before it waits for Zabbix.

@@ -37,9 +37,11 @@ public sealed record SwitchbackRequest(string To, TimeSpan TimeLimit) : Recovery
     internal override RunFigures Measure(RunHistory history)
     {
         var times = new RunTimes(history);
-        var observed = times.Observed with { Lost = TimeSpan.Zero };
+
+        // Only a switchover to a standby that was just seen to be synchronous records its outage. Without that record,
+        // a failover may have moved the primary.
         return TimeSpan.TryParse(times.Fact(SwitchPrimary.Outage), CultureInfo.InvariantCulture, out var outage)
-            ? observed with { Outage = outage }
-            : observed;
+            ? times.Observed with { Outage = outage, Lost = TimeSpan.Zero, PrimaryKeptRunning = false }
+            : times.Observed;
     }
 }

@@ -12,6 +12,20 @@ internal sealed record RunFigures
     /// <summary>The time in which PostgreSQL accepted writes, but its Patroni passed no health check.</summary>
     public TimeSpan? BalancerOutage { get; init; }
 
+    /// <summary>
+    /// Whether the primary's start is older than the run, and it was not promoted since. Only this proves that
+    /// PostgreSQL had no outage. It proves nothing about Zabbix, or about anything but commits.
+    /// </summary>
+    public bool PrimaryKeptRunning { get; init; }
+
+    /// <summary>Whether no Zabbix server was active when the run was planned.</summary>
+    public bool WasZabbixDown { get; init; }
+
+    public IReadOnlyList<string> RebuiltRepositoryHosts { get; init; } = [];
+
+    // After a stop or a promotion, zero only means that two clocks differ by more than the outage.
+    private TimeSpan? MeasuredOutage => Outage == TimeSpan.Zero && !PrimaryKeptRunning ? null : Outage;
+
     /// <summary>The time from one moment to another. Clocks differ a little, so it is never below zero.</summary>
     public static TimeSpan? Between(DateTimeOffset? from, DateTimeOffset? to) =>
         to < from ? TimeSpan.Zero : to - from;
@@ -21,7 +35,7 @@ internal sealed record RunFigures
     {
         LastCommit = LastCommit,
         Lost = Lost,
-        Outage = Outage,
+        Outage = MeasuredOutage,
         ZabbixOutage = ZabbixOutage,
         RecoveryTime = RecoveryTime,
         Impact = Describe(),
@@ -29,23 +43,33 @@ internal sealed record RunFigures
 
     private string Describe()
     {
-        var zabbix = ZabbixOutage is { } longer ? $" (Zabbix {Ages.Text(longer)})" : "";
-        var outage = Outage switch
+        var zabbix = this switch
+        {
+            { ZabbixOutage: { } longer } => $" (Zabbix {Ages.Text(longer)})",
+            { WasZabbixDown: true } => " (Zabbix was down before the run)",
+            { MeasuredOutage.Ticks: 0, BalancerOutage: null } => " (Zabbix not measured)",
+            _ => "",
+        };
+        var outage = MeasuredOutage switch
         {
             null => "outage not measured",
             { Ticks: 0 } when BalancerOutage is { } dropped =>
-                $"outage about {Ages.Text(dropped)} behind a load balancer that asks Patroni, otherwise none",
-            { Ticks: 0 } => "no outage",
+                $"outage about {Ages.Text(dropped)} behind a load balancer that asks Patroni, none of PostgreSQL",
+            { Ticks: 0 } => "PostgreSQL kept running",
             { } time => $"outage {Ages.Text(time)}",
         };
         var lost = Lost switch
         {
             null when LastCommit is { UtcDateTime: var last } => $"commits after {last:u} may be lost",
             null => "loss not measured",
+            { Ticks: 0 } when PrimaryKeptRunning => "no commit lost",
             { Ticks: 0 } => "nothing lost",
             { } time => $"{Ages.Text(time)} of commits lost",
         };
         var recovery = RecoveryTime is { } work ? $"; recovery time {Ages.Text(work)}" : "";
-        return $"{outage}{zabbix}; {lost}{recovery}";
+        var backups = string.Join(", ", RebuiltRepositoryHosts) is [_, ..] hosts
+            ? $"; the backups on {hosts} may be lost"
+            : "";
+        return $"{outage}{zabbix}; {lost}{backups}{recovery}";
     }
 }

@@ -11,9 +11,13 @@ internal sealed class RunTimes(RunHistory history)
 
     private DateTimeOffset Start => history.Lines[0].At;
 
+    // The primary's own times are compared with it. The journals of earlier versions lack the difference.
+    private DateTimeOffset StartOnPrimary =>
+        Start + (Time(PrimaryTimes.Now) - Time(PrimaryTimes.Answered) ?? TimeSpan.Zero);
+
     /// <summary>When the primary was promoted; null if that was not during the run, or is not known.</summary>
     public DateTimeOffset? Promotion =>
-        Time(PrimaryTimes.Promoted) is { } promoted && promoted > Start - s_tolerance ? promoted : null;
+        Time(PrimaryTimes.Promoted) is { } promoted && promoted > StartOnPrimary - s_tolerance ? promoted : null;
 
     /// <summary>The figures of a run that does not replace the primary itself. Patroni may still do that.</summary>
     public RunFigures Observed
@@ -24,12 +28,13 @@ internal sealed class RunTimes(RunHistory history)
             var figures = new RunFigures { RecoveryTime = WorkUntil(null) };
             if (Promotion is not { } promotion)
             {
-                return started < Start ? WithRunningPrimary(figures) : figures;
+                return started < StartOnPrimary ? WithRunningPrimary(figures) : figures;
             }
 
             // Patroni demotes a primary by a restart. If that server is promoted again, it has replayed no commit.
-            return replayed is null && started < Start
-                ? figures with { Outage = RunFigures.Between(started, promotion), Lost = TimeSpan.Zero }
+            // Another server may have led in between, so that does not prove that nothing is lost.
+            return replayed is null && started < StartOnPrimary
+                ? figures with { Outage = RunFigures.Between(started, promotion) }
                 : figures with { Outage = RunFigures.Between(replayed, promotion), LastCommit = replayed };
         }
     }
@@ -78,6 +83,7 @@ internal sealed class RunTimes(RunHistory history)
             Outage = frozen is null && back is not null ? null : TimeSpan.Zero,
             BalancerOutage = RunFigures.Between(BeginOf(frozen), EndOf(back)),
             Lost = TimeSpan.Zero,
+            PrimaryKeptRunning = true,
         };
     }
 

@@ -9,7 +9,7 @@ namespace ZabbixDR.Engine.Runs.Plans;
 /// <param name="Rollback">Until when the run can be rolled back.</param>
 internal sealed record PlanOutline(string Keeps, string Downtime, string Rollback)
 {
-    public const string NoDowntime = "none: Zabbix and PostgreSQL keep running";
+    public const string NoDowntime = "none: this stops neither Zabbix nor PostgreSQL";
     public const string NoRollback = "not possible";
 
     /// <summary>What is lost, if the plan's own text does not say all.</summary>
