@@ -83,7 +83,9 @@ internal static class DescribeStatus
         var all = reading.Node.Roles.Intersect(s_services).ToList();
         var bare = all.FindAll(
             role => reading.IsBareFor(role) || (role == NodeRole.ZabbixServer && state.Zabbix.IsUnconfigured(node)));
-        return bare.Count == 0 || bare.Count == all.Count ? null : string.Join(" and ", bare.Select(NameOf));
+        var isAll = all.Count > 0 && bare.Count == all.Count;
+        var names = string.Join(" and ", bare.Select(NameOf).Concat(reading.LostCompanions));
+        return isAll || names.Length == 0 ? null : names;
 
         static string NameOf(NodeRole role) => role switch
         {

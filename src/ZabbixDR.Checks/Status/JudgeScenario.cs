@@ -42,6 +42,7 @@ public static class JudgeScenario
     // With a primary, these would only make the next failure worse. Each part needs the ones before it.
     private static readonly Func<Situation, ScenarioDraft?>[] s_faults =
     [
+        LostCompanion.StopsMonitoring,
         LostZabbix.StopsMonitoring,
         LostSite.Judge,
         LostQuorum.Judge,
@@ -56,12 +57,14 @@ public static class JudgeScenario
         LostJumpHost.Evaluate,
         LostPart.Judge,
         LostEtcdData.KeysMissing,
+        LostCompanion.Evaluate,
         LostZabbix.Evaluate,
         LostService.Looping,
         DamagedPages.Evaluate,
         LostBackups.Judge,
         OutsideTopology.Evaluate,
         UnlistedMember.Follows,
+        LostCompanion.NotKnown,
         NotProven,
     ];
 
@@ -214,6 +217,7 @@ public static class JudgeScenario
             .. state.Servers.Select(server => server.Facts.Unknown),
             .. state.Nodes.SelectMany(node => new[] { node.Disks.Unknown, node.Pooler.Unknown }),
             .. state.Nodes.SelectMany(node => node.Unread).Where(failure => failure.IsUnanswered || !IsObserver(state)),
+            .. state.Nodes.Select(node => node.Companions.Unknown),
             state.Readings.Collection.Unknown,
             .. state.Leftovers.Failures,
         ];

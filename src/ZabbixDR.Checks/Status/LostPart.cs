@@ -13,11 +13,12 @@ internal static class LostPart
 
     public static ScenarioDraft? Judge(Situation now) => First(s_rules, rule => rule(now));
 
-    private static ScenarioDraft? NewHosts(Situation now) => now.Bare is not [_, ..] bare
+    public static ScenarioDraft? NewHosts(Situation now) => now.Bare is not [_, ..] bare
         ? null
         : Paused(now) ?? WithoutData(now, bare) ?? Of(now, $"No data or no configuration on {now.BareNames}") with
         {
             Next = NextCommand.Rebuild(now.State, bare),
+            Note = LostCompanion.IfRemoved(bare),
         };
 
     // A standby may lack only its data, as after a major upgrade. Its files are then newer than any archive, and
@@ -26,7 +27,7 @@ internal static class LostPart
     {
         var lacksOnlyData = bare.All(node =>
             !node.IsBareFor(NodeRole.Etcd) && !now.State.Zabbix.IsUnconfigured(node.Name)
-            && now.State.Leftovers.Blocks.All(block => block.Node != node.Name)
+            && node.LostCompanions.Count == 0 && now.State.Leftovers.Blocks.All(block => block.Node != node.Name)
             && node.Service(NodeRole.Postgres) is { IsConfigured: true, ActiveState: "inactive" });
         return !lacksOnlyData ? null : Of(now, $"No data on {bare[0]}, and its Patroni is stopped") with
         {

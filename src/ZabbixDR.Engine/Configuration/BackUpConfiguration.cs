@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Configuration.Addresses;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.References;
+using ZabbixDR.Engine.Configuration.Services;
 using ZabbixDR.Engine.Configuration.Tar;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
@@ -27,6 +28,7 @@ public static class BackUpConfiguration
     /// <param name="throttleLimit">The number of nodes that are read at once.</param>
     /// <param name="progress">Receives each node that was read.</param>
     /// <param name="cancellation">Ends it. No file is left.</param>
+    /// <param name="acceptRemovalOn">The nodes whose missing services were removed on purpose.</param>
     /// <exception cref="DrException">
     /// <c>ConfigurationDiskFull</c>, those of <see cref="ConfigurationArchives.Key"/> and of <see cref="FileErrors"/>.
     /// </exception>
@@ -36,7 +38,8 @@ public static class BackUpConfiguration
         bool includeHostKeys,
         int throttleLimit,
         IProgress<OperationProgress>? progress,
-        CancellationToken cancellation)
+        CancellationToken cancellation,
+        IReadOnlyList<INode>? acceptRemovalOn = null)
     {
         ArgumentNullException.ThrowIfNull(archives);
         var clock = ElapsedTimer.StartNew();
@@ -75,13 +78,14 @@ public static class BackUpConfiguration
             progress?.Report(new OperationProgress("Writing the archive"));
             var manifest = new ConfigurationManifest(
                 ConfigurationManifest.CurrentFormat, ModuleVersion(), archives.Topology.Name, createdAt, nodes);
-            var lost = await LostFile.FindAsync(archives, directory, manifest, cancellation).ConfigureAwait(false);
-            manifest = manifest.With(lost) with { SiteAddresses = HostAddresses.OfSites(archives.Topology) };
+            (manifest, var lost) = await WithLossesAsync(archives, directory, manifest, acceptRemovalOn, cancellation)
+                .ConfigureAwait(false);
+            manifest = manifest with { SiteAddresses = HostAddresses.OfSites(archives.Topology) };
             var (path, hash) = await WriteAsync(directory, archives.Names, manifest, spools, key, cancellation)
                 .ConfigureAwait(false);
             var backup = manifest.Describe(path, new FileInfo(path).Length, key is not null);
             backup = backup with { Duration = clock.Elapsed, Sha256 = hash };
-            return new ConfigurationBackupOutcome(backup, failures) { Lost = [.. LostFile.Warnings(lost)] };
+            return new ConfigurationBackupOutcome(backup, failures) { Lost = lost };
         }
         finally
         {
@@ -91,6 +95,22 @@ public static class BackUpConfiguration
                 await spool.DisposeAsync().ConfigureAwait(false);
             }
         }
+    }
+
+    private static async Task<(ConfigurationManifest Manifest, string[] Warnings)> WithLossesAsync(
+        ConfigurationArchives archives,
+        string directory,
+        ConfigurationManifest manifest,
+        IReadOnlyList<INode>? acceptRemovalOn,
+        CancellationToken cancellation)
+    {
+        var compared = manifest.Nodes.ExceptBy((acceptRemovalOn ?? []).Select(node => node.Name), node => node.Name);
+        var files = await LostFile.FindAsync(archives, directory, manifest, cancellation).ConfigureAwait(false);
+        var services = await LostServices.FindAsync(archives, directory, compared, cancellation).ConfigureAwait(false);
+        var nodes = manifest.With(files).Nodes.Select(node => services.Aggregate(node, (one, lost) => lost.AddTo(one)));
+        return (manifest with { Nodes = [.. nodes] }, [.. LostFile.Warnings(files), .. services.Select(Warning)]);
+
+        static string Warning(LostServices lost) => lost.Warning;
     }
 
     private static async IAsyncEnumerable<(ConfigurationSource Source, NodeOutcome<NodeSpool> Outcome)> ReadNodesAsync(
@@ -169,6 +189,7 @@ public static class BackUpConfiguration
             outcome.Value?.Entries ?? [])
         {
             Facts = outcome.Value?.Facts,
+            Services = outcome.Value?.Services,
             References = outcome.Value?.Content.References,
             Layout = outcome.Value?.Content.Layout,
             Address = node.Address,

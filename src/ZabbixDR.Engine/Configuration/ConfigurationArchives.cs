@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.Scripted;
+using ZabbixDR.Engine.Configuration.Services;
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
@@ -215,6 +216,25 @@ public sealed class ConfigurationArchives
             if (failure is null || (isNamed && failure.Id != nameof(ConfigurationOfOtherDeployment)))
             {
                 yield return (file, manifest, failure);
+            }
+        }
+    }
+
+    /// <summary>Shows the archives in a directory to the history of each node, until all are final.</summary>
+    /// <exception cref="DrException">Those of <see cref="FileErrors"/>.</exception>
+    internal async Task FollowAsync(
+        string directory, IReadOnlyDictionary<string, ServiceHistory> histories, CancellationToken cancellation)
+    {
+        await foreach (var (file, manifest, _) in ReadAllAsync(directory, cancellation).ConfigureAwait(false))
+        {
+            foreach (var (node, history) in histories)
+            {
+                history.Consider(file.FullName, manifest?.Find(node));
+            }
+
+            if (histories.Values.All(history => history.IsFinal))
+            {
+                return;
             }
         }
     }

@@ -55,8 +55,14 @@ internal sealed record NodeReading(DrTopologyNode Node, NodeState State, string?
     /// <summary>The failures of reads whose result then looks like "nothing is wrong", such as an empty list.</summary>
     public IReadOnlyList<DrException> Unread { get; init; } = [];
 
-    /// <summary>Whether the host is new: a service that does not answer has no data or no configuration.</summary>
-    public bool IsBare => Services.Any(service => IsBareFor(service.Role));
+    /// <summary>Its services beside its roles. Only <see cref="Diagnosis.ReadDiagnosis"/> reads them.</summary>
+    public Fact<CompanionReading> Companions { get; init; }
+
+    /// <summary>Those services that its archive has, and that are not enabled or not configured there.</summary>
+    public IReadOnlyList<string> LostCompanions => Companions.Value?.Lost ?? [];
+
+    /// <summary>Whether the host is new: one of its services has no data or no configuration.</summary>
+    public bool IsBare => Services.Any(service => IsBareFor(service.Role)) || LostCompanions.Count > 0;
 
     public static async Task<NodeReading> ReadAsync(DrTopology topology, INode node, Deadline deadline)
     {

@@ -1,6 +1,10 @@
+using ZabbixDR.Engine.Recovery.Failover;
 using ZabbixDR.Engine.Recovery.PointInTime;
+using ZabbixDR.Engine.Recovery.Site;
+using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Tests.Recovery;
 
 namespace ZabbixDR.Engine.Tests.Runs;
 
@@ -26,7 +30,7 @@ public sealed class RunFiguresTests
         var lines = Measured(Journal("PointInTime"), ("primary.started", "09:00:00.0000000"));
         lines[0] = lines[0] with { Plan = lines[0].Plan! with { Request = new UndoRequest("other"), Loses = null } };
 
-        Assert.StartsWith("outage not measured; nothing lost", Describe(lines).Impact, StringComparison.Ordinal);
+        Assert.StartsWith("outage not measured; no commit lost", Describe(lines).Impact, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -90,6 +94,122 @@ public sealed class RunFiguresTests
 
         Assert.EndsWith("Restore-PgPointInTime -Latest -TargetTimeline 2", advice, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_primary_that_is_older_than_the_run_proves_no_outage_of_PostgreSQL_and_nothing_about_Zabbix()
+    {
+        var run = Describe(WithPrimary(Journal("SiteRestore", "1.1.0"), ("started", -3600)));
+
+        Assert.Equal((TimeSpan.Zero, TimeSpan.Zero), (run.Outage, run.Lost));
+        Assert.StartsWith(
+            "PostgreSQL kept running (Zabbix not measured); no commit lost;", run.Impact, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_rebuild_reports_that_Zabbix_was_down_and_that_a_repository_host_may_have_lost_its_backups()
+    {
+        var lines = WithPrimary(Journal("SiteRestore", "1.1.0"), ("started", -3600));
+        var (node, topology) = (SamplePlanning.Node("etcd-1"), SamplePlanning.Healthy.Topology);
+        var backups = topology.PgBackRest!;
+        topology = topology with
+        {
+            PgBackRest = backups with { Repository = backups.Repository with { Host = node.Name } },
+        };
+        var plan = lines[0].Plan! with { Observed = [.. SiteRestoreRequest.Observe(topology, [node], true)] };
+        lines[0] = lines[0] with { Plan = plan };
+
+        Assert.Contains(
+            "(Zabbix was down before the run); no commit lost; the backups on etcd-1 may be lost",
+            Describe(lines).Impact,
+            StringComparison.Ordinal);
+        Assert.StartsWith(
+            "no Zabbix server is active",
+            ((RecoveryRequest)plan.Request!).Outline(plan).Downtime,
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_restart_during_the_run_is_not_hidden_by_a_clock_that_is_behind()
+    {
+        var lines = WithPrimary(Journal("SiteRestore", "1.1.0"), ("started", -590), ("now", -500), ("answered", 100));
+
+        Assert.StartsWith("outage not measured; loss not measured", Describe(lines).Impact, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_promotion_is_an_outage_even_if_the_clocks_say_that_it_came_before_the_last_commit()
+    {
+        var run = Describe(WithPrimary(Journal("SiteRestore", "1.1.0"), ("replayed", 60), ("promoted", 20)));
+
+        Assert.Equal((null, null), (run.Outage, run.Lost));
+    }
+
+    [Fact]
+    public void A_promoted_server_that_has_replayed_nothing_does_not_prove_that_nothing_is_lost()
+    {
+        var run = Describe(WithPrimary(Journal("EtcdRepair", "1.1.0"), ("started", -60), ("promoted", 20)));
+
+        Assert.Equal((TimeSpan.FromSeconds(80), null), (run.Outage, run.Lost));
+    }
+
+    [Theory]
+    [InlineData("outage")]
+    [InlineData(null)]
+    public void A_failback_has_lost_nothing_only_if_the_run_saw_the_switchover_to_a_synchronous_standby(string? fact)
+    {
+        var lines = Journal("Switchback", "1.1.0").ConvertAll(
+            line => fact is null && line.Facts?.ContainsKey("outage") is true ? line with { Facts = null } : line);
+
+        Assert.Equal(fact is null ? null : TimeSpan.Zero, Describe(lines).Lost);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_failover_has_lost_nothing_only_if_the_promoted_server_had_every_commit(bool hadEveryCommit)
+    {
+        var lines = Journal("Failover", "1.1.0");
+        var steps = lines[0].Plan!.Steps.Select(
+            step => step is PromoteSurvivor promote ? promote with { HasEveryCommit = hadEveryCommit } : step);
+        lines[0] = lines[0] with { Plan = lines[0].Plan! with { Steps = [.. steps] } };
+
+        Assert.Equal(hadEveryCommit ? TimeSpan.Zero : null, Describe(lines).Lost);
+    }
+
+    // In this journal, the old primary's shutdown checkpoint is at 0/2B000028.
+    [Theory]
+    [InlineData("0/2A00D300", true)]
+    [InlineData("0/29FFFF00", false)]
+    public void A_recovery_to_the_end_has_lost_nothing_only_if_it_replayed_the_last_segment_of_the_old_primary(
+        string reached, bool isComplete)
+    {
+        var lines = Journal("PointInTime", "1.1.0");
+        var request = (PointInTimeRequest)lines[0].Plan!.Request! with { Target = RecoveryTarget.Latest };
+        lines[0] = lines[0] with { Plan = lines[0].Plan! with { Request = request } };
+        lines[^1] = lines[^1] with { Facts = new Dictionary<string, string> { ["reachedLsn"] = reached } };
+
+        Assert.Equal(isComplete ? TimeSpan.Zero : null, Describe(lines).Lost);
+    }
+
+    [Fact]
+    public void A_recovery_to_a_time_has_lost_nothing_only_if_the_last_commit_in_the_archive_is_the_one_it_reached()
+    {
+        const string Reached = "23:00:00.0000000";
+        var lines = Journal("PointInTime");
+
+        Assert.Equal(TimeSpan.Zero, Describe(Measured(lines, ("reachedTime", Reached), ("finalCommit", Reached))).Lost);
+        Assert.Null(Describe(Measured(lines, ("reachedTime", Reached))).Lost);
+    }
+
+    // The primary's times are in seconds since the start of the run.
+    private static List<JournalLine> WithPrimary(List<JournalLine> lines, params (string Name, int At)[] facts) =>
+    [
+        .. lines[..^1],
+        lines[^1] with
+        {
+            Facts = facts.ToDictionary(fact => $"primary.{fact.Name}", fact => $"{lines[0].At.AddSeconds(fact.At):O}"),
+        },
+    ];
 
     private static List<JournalLine> Journal(string name, string release = "fe3f6fba") =>
     [

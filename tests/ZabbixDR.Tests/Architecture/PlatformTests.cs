@@ -12,7 +12,7 @@ public sealed class PlatformTests
         "AppendedLine", "ArchiveReader", "ConfigurationArchiveFile", "ConfigurationArchives", "ConfigurationRetention",
         "ArchiveStore", "BackupStore`1", "StoredBackups", "CopySeed", "DiscoverPatroni", "DiscoveredDeployment",
         "DraftDefaults", "DurableFile", "EtcdRestorePlan", "EtcdSnapshotCopies", "ExportReport", "ExportRunbook",
-        "FetchFile", "FilePattern", "JobTrial", "LocalFiles",
+        "FetchFile", "FilePattern", "JobTrial", "LocalFiles", "LostServices",
         "LostFile", "ModuleRun", "NamedPath", "NamelessFile", "NewestArchive", "PlaceholderDraft", "PrepareFiles",
         "PutPatroniConfiguration", "RebuildPossible", "RelayedSocket", "RunbookCurrent",
         "SaveTopology", "ScriptedArchive", "ScriptedBackups", "ScriptedName", "SnapshotRetention", "SshConfigReader",

@@ -3,11 +3,14 @@ using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
+/// <summary>The words of a node's HAProxy about health checks, and the node's services.</summary>
+internal sealed record LoadBalancerFacts(IReadOnlyList<string> Words, CompanionReading Companions);
+
 /// <summary>
-/// HAProxy closes the sessions to a server that is no longer the primary. By default it keeps them, and Zabbix then
-/// waits on a dead connection, or writes through a pooler to a standby.
+/// The load balancers run, and HAProxy closes the sessions to a server that is no longer the primary. By default it
+/// keeps them, and Zabbix then waits on a dead connection, or writes through a pooler to a standby.
 /// </summary>
-internal sealed class LoadBalancerSessions : Check<IReadOnlyList<NodeAnswer<IReadOnlyList<string>>>>
+internal sealed class LoadBalancerSessions : Check<IReadOnlyList<NodeAnswer<LoadBalancerFacts>>>
 {
     private const string Expected = "on-marked-down shutdown-sessions";
 
@@ -22,10 +25,11 @@ internal sealed class LoadBalancerSessions : Check<IReadOnlyList<NodeAnswer<IRea
 
     public override string Id => "zabbix.load-balancer";
 
-    public override string Title => "HAProxy closes its sessions to a former primary";
+    public override string Title => "The load balancers run, and close their sessions to a former primary";
 
     public override string Tries =>
-        "Reads /etc/haproxy on each node where HAProxy runs. A load balancer outside the topology is not read.";
+        "Asks each node whether HAProxy, keepalived and vip-manager run, if they are enabled there or in its archive. "
+        + "Reads /etc/haproxy where HAProxy runs. A load balancer outside the topology is not read.";
 
     public override string? NotApplicable(DrTopology topology) =>
         Sections.MissingPatroni(topology) ?? Sections.OnlyObserves(topology);
@@ -33,12 +37,14 @@ internal sealed class LoadBalancerSessions : Check<IReadOnlyList<NodeAnswer<IRea
     public override StateParts Parts => StateParts.None;
 
     public override IEnumerable<DrCheck> Evaluate(
-        DeploymentState state, IReadOnlyList<NodeAnswer<IReadOnlyList<string>>> facts, CheckThresholds limits) =>
-        facts.SelectMany(answer => answer.Value is { } words ? Of(answer.Node, words) : [answer.Unknown(Expected)])
+        DeploymentState state, IReadOnlyList<NodeAnswer<LoadBalancerFacts>> facts, CheckThresholds limits) =>
+        facts.SelectMany(answer => answer.Value is var (words, companions)
+                ? OfServices(answer.Node, companions).Concat(Of(answer.Node, words))
+                : [answer.Unknown(Expected)])
             .DefaultIfEmpty(Verdict.Skipped(
                 null, $"no node runs an HAProxy for the primary; one on another host needs {Expected}"));
 
-    protected override Task<IReadOnlyList<NodeAnswer<IReadOnlyList<string>>>> ReadAsync(
+    protected override async Task<IReadOnlyList<NodeAnswer<LoadBalancerFacts>>> ReadAsync(
         CheckContext context, DeploymentState state, CancellationToken cancellation)
     {
         var command = new ObservingCommand("sh", "-c", Script)
@@ -46,11 +52,30 @@ internal sealed class LoadBalancerSessions : Check<IReadOnlyList<NodeAnswer<IRea
             User = "root",
             Title = "a script that reads HAProxy's health checks",
         };
-        return context.ReadEachAsync(context.Deployment.Nodes.All, AskAsync, cancellation);
+        return await context.ReadEachAsync(context.Deployment.Nodes.All, AskAsync, cancellation).ConfigureAwait(false);
 
-        async Task<IReadOnlyList<string>> AskAsync(INode node, CancellationToken stop) =>
-            (await node.RunAsync(command, stop).ConfigureAwait(false)).Lines;
+        async Task<LoadBalancerFacts> AskAsync(INode node, CancellationToken stop) => new(
+            (await node.RunAsync(command, stop).ConfigureAwait(false)).Lines,
+            await CompanionReading.ReadSharedAsync(context.Deployment, node, stop).ConfigureAwait(false));
     }
+
+    private static IEnumerable<DrCheck> OfServices(string node, CompanionReading found) =>
+    [
+        .. found.Lost.Concat(found.LostWithoutArchive).Where(CompanionReading.IsLoadBalancer).Select(unit =>
+            Verdict.Fail(
+                node,
+                "running",
+                "lost",
+                $"{unit} is not enabled or not configured, although an archive had it",
+                ConfigurationCurrent.RemedyForLostServices(node, found))),
+        .. found.Down.Where(service => CompanionReading.IsLoadBalancer(service.Unit)).Select(service =>
+            Verdict.Fail(
+                node,
+                "running",
+                service.ActiveState,
+                $"{service.Unit} is enabled, but is stopped or keeps failing",
+                $"On {node}, find the cause with journalctl -u {service.Unit}, and start it.")),
+    ];
 
     private static IEnumerable<DrCheck> Of(string node, IReadOnlyList<string> words)
     {

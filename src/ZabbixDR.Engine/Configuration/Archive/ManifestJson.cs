@@ -34,6 +34,7 @@ internal sealed partial class ManifestJson : JsonSerializerContext
         && node.Asked.All(path => path is not null)
         && SafeName.Is(node.Name)
         && node.References?.IsWhole() is not false
+        && node.Services?.IsWhole() is not false
         && node.Layout?.IsWhole() is not false
         && node.Facts?.Addresses?.IsWhole() is not false
         && node.Entries is { } entries

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Configuration.References;
+using ZabbixDR.Engine.Configuration.Services;
 
 namespace ZabbixDR.Engine.Configuration.Archive;
 
@@ -41,6 +42,10 @@ internal sealed record ManifestNode(
 
     /// <summary>The rules of a pg_hba.conf in the data directory, without their options.</summary>
     public IReadOnlyList<string>? HbaRules { get; init; }
+
+    /// <summary>Its services beside those of its roles. Null before format 3, and if they could not be read.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public HostServices? Services { get; init; }
 
     /// <summary>The links and folders that are archived without the content behind them, from the top.</summary>
     public IEnumerable<ManifestEntry> LayoutEntries() =>

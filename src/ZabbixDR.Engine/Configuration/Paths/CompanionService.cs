@@ -12,6 +12,15 @@ internal sealed record CompanionService(string Unit, string? Settings = null)
 {
     private static readonly string[] s_firewalls = ["nftables.service", "firewalld.service"];
 
+    // The packages of Zabbix and of Debian, and those of EPEL.
+    private static readonly string[] s_frontend = ["/etc/zabbix/web/zabbix.conf.php", "/etc/zabbix/zabbix.conf.php"];
+
+    /// <summary>
+    /// The files in which the administrator configures it, with wildcards; empty if it works without. Null if its loss
+    /// is no fault of the deployment, as that of an agent or a time source.
+    /// </summary>
+    public IReadOnlyList<string>? Files { get; init; }
+
     /// <summary>The pattern of the link that enables it.</summary>
     public string Link => $"/etc/systemd/system/*.wants/{Unit}";
 
@@ -24,19 +33,19 @@ internal sealed record CompanionService(string Unit, string? Settings = null)
         new("cron.service"),
         new("crond.service"),
         new("pgbackrest.service"),
-        new(PoolerUnit(topology), "/etc/pgbouncer"),
-        new("haproxy.service", "/etc/haproxy"),
-        new("php*fpm.service"),
-        new("nginx.service", "/etc/nginx"),
-        new("httpd.service", "/etc/httpd"),
-        new("apache2.service", "/etc/apache2"),
+        new(PoolerUnit(topology), "/etc/pgbouncer") { Files = ["/etc/pgbouncer/*.ini"] },
+        new("haproxy.service", "/etc/haproxy") { Files = ["/etc/haproxy/*.cfg", "/etc/haproxy/*/*.cfg"] },
+        new("php*fpm.service") { Files = s_frontend },
+        WebServer("nginx", "nginx.conf", "conf.d/*.conf", "sites-enabled/*"),
+        WebServer("httpd", "conf/httpd.conf", "conf.d/*.conf"),
+        WebServer("apache2", "apache2.conf", "sites-enabled/*"),
         new("snmp*d.service", "/etc/snmp"),
         new("zabbix-agent*.service"),
-        new("zabbix-proxy.service"),
-        new("zabbix-java-gateway.service"),
-        new("zabbix-web-service.service"),
-        new("vip-manager.service"),
-        new("keepalived.service", "/etc/keepalived"),
+        new("zabbix-proxy.service") { Files = ["/etc/zabbix/zabbix_proxy.conf", "/etc/zabbix/zabbix_proxy*.d/*.conf"] },
+        new("zabbix-java-gateway.service") { Files = [] },
+        new("zabbix-web-service.service") { Files = [] },
+        new("vip-manager.service") { Files = ["/etc/default/vip-manager*", "/etc/vip-manager/*"] },
+        new("keepalived.service", "/etc/keepalived") { Files = ["/etc/keepalived/*.conf", "/etc/keepalived/*/*.conf"] },
     ];
 
     public static bool IsFirewall(string unit) => s_firewalls.Contains(unit);
@@ -50,4 +59,10 @@ internal sealed record CompanionService(string Unit, string? Settings = null)
 
     /// <summary>Whether a unit is this service.</summary>
     public bool Is(string unit) => FileSystemName.MatchesSimpleExpression(Unit, unit, ignoreCase: false);
+
+    private static CompanionService WebServer(string name, params string[] files) =>
+        new($"{name}.service", $"/etc/{name}")
+        {
+            Files = [.. files.Select(file => $"/etc/{name}/{file}"), .. s_frontend],
+        };
 }

@@ -18,6 +18,11 @@ internal sealed partial record NodeReferences(
     /// <summary>The purpose of a path begins with this, and goes on with the file that names it.</summary>
     public const string NamedIn = "named in ";
 
+    /// <summary>The paths that some files name.</summary>
+    public IEnumerable<string> NamedBy(PathPatterns files) => Paths
+        .Where(one => one.Purpose.StartsWith(NamedIn, StringComparison.Ordinal))
+        .Where(one => files.Include(one.Purpose[NamedIn.Length..])).Select(one => one.Path);
+
     // What does not outlive a boot, and what belongs to one installation of the system.
     private static readonly PathPatterns s_never = new([
         "/proc", "/sys", "/dev", "/run", "/tmp", "/boot", "/var/run", "/var/lock", "/var/tmp", "/var/lib/zabbixdr",

@@ -1,12 +1,13 @@
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Paths;
+using ZabbixDR.Engine.Configuration.Services;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Configuration.Store;
 
 /// <summary>
-/// Chooses the newest archive that has the files of a node. If main files of its services had been lost before that
-/// archive was made, an older one that has more of them is better.
+/// Chooses the newest archive that has the files of a node. If services or their main files had been lost before
+/// that archive was made, an older one that has them is better.
 /// </summary>
 /// <param name="node">The node.</param>
 /// <param name="topology">The topology.</param>
@@ -14,6 +15,7 @@ internal sealed class ArchiveChoice(INode node, DrTopology topology)
 {
     private readonly List<MainFile> _files = [.. ConfigurationPaths.MainFiles(node.Definition, topology)];
     private readonly List<string> _lost = [];
+    private readonly ServiceHistory _services = new(topology);
     private string? _newest;
     private List<MainFile> _missing = [];
 
@@ -24,7 +26,7 @@ internal sealed class ArchiveChoice(INode node, DrTopology topology)
     public string? Path { get; private set; }
 
     /// <summary>Whether no older archive can be a better choice.</summary>
-    public bool IsFinal => Path is not null && _missing.Count == 0;
+    public bool IsFinal => Path is not null && _missing.Count == 0 && _services.IsFinal;
 
     /// <summary>Why a newer archive was not chosen.</summary>
     public string Reason => _lost.Count == 0
@@ -43,10 +45,11 @@ internal sealed class ArchiveChoice(INode node, DrTopology topology)
         }
 
         var missing = _files.FindAll(file => file.In(manifest) is null);
-        if (Path is null || missing.Count < _missing.Count)
+        var services = _services.Consider(path, manifest.Find(node.Name));
+        if (Path is null || missing.Count < _missing.Count || (missing.Count == _missing.Count && services.Count > 0))
         {
             _newest ??= path;
-            _lost.AddRange(_missing.Except(missing).Select(file => file.In(manifest)!).Except(_lost));
+            _lost.AddRange(_missing.Except(missing).Select(file => file.In(manifest)!).Concat(services).Except(_lost));
             (Path, _missing) = (path, missing);
         }
     }

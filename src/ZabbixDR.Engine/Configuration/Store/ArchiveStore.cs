@@ -21,7 +21,7 @@ public sealed class ArchiveStore(ConfigurationArchives archives, string director
 
     /// <inheritdoc/>
     public override string WhySpared =>
-        "it is the newest complete or usable archive there, or the newest one with the main files of a node"
+        "it is the newest complete or usable archive there, or the newest one with the services and files of a node"
         + (Repositories.Count > 0 ? ", or it fits a backup of that repository" : "");
 
     private protected override IReadOnlyList<IRepositoryPlace> Repositories { get; } = archives.Repositories();

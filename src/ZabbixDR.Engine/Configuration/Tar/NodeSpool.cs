@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.References;
+using ZabbixDR.Engine.Configuration.Services;
 using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Configuration.Tar;
@@ -27,6 +28,9 @@ internal sealed class NodeSpool : IAsyncDisposable
 
     /// <summary>What a rebuild needs beside the files; null if it could not be read.</summary>
     public required NodeFacts? Facts { get; init; }
+
+    /// <summary>Null if they could not be read, and for the management host.</summary>
+    public HostServices? Services { get; init; }
 
     /// <summary>The paths that were read.</summary>
     public required ArchiveContent Content { get; init; }
@@ -68,13 +72,18 @@ internal sealed class NodeSpool : IAsyncDisposable
                 .ConfigureAwait(false);
             await stream.FlushAsync(cancellation).ConfigureAwait(false);
             var (facts, failure) = await asking.ConfigureAwait(false);
-            var failures = new[] { failure?.Finding, unfollowed?.Message }.OfType<string>();
+            var (services, unread) = source.Node.Definition == ConfigurationPaths.ThisMachine
+                ? default
+                : await DrException.TryAsync(() => HostServices.ReadAsync(source.Node, topology, cancellation))
+                    .ConfigureAwait(false);
+            var failures = new[] { failure?.Finding, unread?.Finding, unfollowed?.Message }.OfType<string>();
             var spool = new NodeSpool(stream)
             {
                 Absent = found.Absent,
                 Errors = [.. found.Errors, .. complaints, .. failures, .. search.Gaps],
                 Entries = entries,
                 Facts = facts,
+                Services = services,
                 Content = content,
             };
             stream = null;

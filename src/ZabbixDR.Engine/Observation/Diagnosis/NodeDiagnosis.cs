@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Configuration.Services;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
@@ -20,14 +21,20 @@ internal sealed class NodeDiagnosis(DeploymentSession deployment, DeploymentStat
         node.Definition.Roles.Contains(NodeRole.Postgres) ? state.Topology.Pooler : null;
 
     public static Task<NodeReading> ReadAsync(
-        DeploymentSession deployment, DeploymentState state, NodeReading reading, Deadline deadline) =>
+        DeploymentSession deployment,
+        DeploymentState state,
+        NodeReading reading,
+        Task<Fact<IReadOnlyDictionary<string, ServiceHistory>>> histories,
+        Deadline deadline) =>
         reading.State == NodeState.Reachable
             ? new NodeDiagnosis(deployment, state, deployment.Nodes.Get(reading.Name), deadline)
-                .ReadAsync(reading)
+                .ReadAsync(reading, histories)
             : Task.FromResult(reading);
 
-    private async Task<NodeReading> ReadAsync(NodeReading reading)
+    private async Task<NodeReading> ReadAsync(
+        NodeReading reading, Task<Fact<IReadOnlyDictionary<string, ServiceHistory>>> histories)
     {
+        var companions = ReadCompanionsAsync(histories);
         var folders = state.Zabbix.FoldersOf(node.Name);
         var disks = deadline.AskAsync(
             node.Name, "Reading the disk space", stop => NodeDisks.ReadAsync(state.Topology, node, folders, stop));
@@ -43,6 +50,7 @@ internal sealed class NodeDiagnosis(DeploymentSession deployment, DeploymentStat
             Disks = await disks.ConfigureAwait(false),
             Services = [.. services.Select(WithSuspended)],
             Pooler = new(unit is null ? null : WithSuspended(unit), unread),
+            Companions = await companions.ConfigureAwait(false),
             StopFiles = stopped.Value ?? [],
             WriteBlocks = blocked.Value,
             Unread = [.. reading.Unread, .. new[] { unlisted, stopped.Unknown, blocked.Unknown }.OfType<DrException>()],
@@ -50,6 +58,22 @@ internal sealed class NodeDiagnosis(DeploymentSession deployment, DeploymentStat
 
         ServiceReading WithSuspended(ServiceReading service) =>
             service with { Suspended = processes?[service.Unit].FirstOrDefault() };
+    }
+
+    private async Task<Fact<CompanionReading>> ReadCompanionsAsync(
+        Task<Fact<IReadOnlyDictionary<string, ServiceHistory>>> histories)
+    {
+        var (known, late) = await histories.ConfigureAwait(false);
+        var read = known is null ? new(null, late) : await deadline.AskAsync(
+            node.Name,
+            "Listing the enabled services",
+            stop => CompanionReading.ReadAsync(state.Topology, node, known[node.Name], stop)).ConfigureAwait(false);
+        var services = await Task.WhenAll((read.Value?.Services ?? []).Select(WithLogAsync)).ConfigureAwait(false);
+        return read.Value is { } found ? new(found with { Services = services }) : read;
+
+        Task<ServiceReading> WithLogAsync(ServiceReading service) => CompanionReading.IsDown(service)
+            ? WithErrorAsync(service, _ => Task.FromResult(new ServiceLog(service.Unit)))
+            : Task.FromResult(service);
     }
 
     private Task<Fact<IReadOnlyList<StopFile>>> ReadStopFilesAsync() =>

@@ -19,11 +19,14 @@ public static class ReadDiagnosis
         var limit = timeLimit > deployment.Limits().Longer ? timeLimit : deployment.Limits().Longer;
         using var deadline = new Deadline(limit, cancellation);
         state = await ReadPageDamage.RunAsync(deployment, state, deadline).ConfigureAwait(false);
-        var nodes = Task.WhenAll(state.Nodes.Select(one => NodeDiagnosis.ReadAsync(deployment, state, one, deadline)));
+        var histories = deadline.AskAsync(
+            null, "Reading the configuration archives", stop => CompanionReading.ReadHistoriesAsync(deployment, stop));
+        var nodes = Task.WhenAll(
+            state.Nodes.Select(one => NodeDiagnosis.ReadAsync(deployment, state, one, histories, deadline)));
         var servers = Task.WhenAll(state.Servers.Select(one => ReadServerAsync(deployment, state, one, deadline)));
         var values = ReadValuesAsync(deployment, state, deadline);
         var runs = RunDiagnosis.ReadAsync(deployment, state, limit, cancellation);
-        await Task.WhenAll(nodes, servers, values, runs).ConfigureAwait(false);
+        await Task.WhenAll(histories, nodes, servers, values, runs).ConfigureAwait(false);
         var diagnosed = new DeploymentState(state.Readings with
         {
             Nodes = await nodes.ConfigureAwait(false),

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Configuration.Services;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
@@ -6,6 +7,7 @@ using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
+using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Site;
 
@@ -25,6 +27,9 @@ internal sealed record SiteFacts(IReadOnlyList<INode> Named, IReadOnlyList<HostT
 
     /// <summary>The installed etcd of the members that join.</summary>
     public IReadOnlyList<JoiningVersion> EtcdVersions { get; init; } = [];
+
+    /// <summary>Whether the deployment has Zabbix servers, and none of them is active.</summary>
+    public bool IsZabbixDown { get; init; }
 
     public SiteMove Move { get; init; } = SiteMove.None;
 
@@ -47,16 +52,27 @@ internal sealed record SiteFacts(IReadOnlyList<INode> Named, IReadOnlyList<HostT
         named = await Task.WhenAll(named.Select(host => HostSoftware.CompareAsync(
             deployment, host, archives.Nodes[host.Node.Name], libraries, cancellation))).ConfigureAwait(false);
         SiteErrors.RequirePrepared(named, archives.Nodes);
+        named = await Task.WhenAll(named.Select(
+            host => WithLostServicesAsync(deployment.Topology, host, archives.Nodes[host.Node.Name], cancellation)))
+            .ConfigureAwait(false);
 
         var lost = await Task.WhenAll(named.Select(host => HostToRebuild.FindAsync(
             deployment, state, archives.Nodes[host.Node.Name], host, database, run, cancellation)))
             .ConfigureAwait(false);
         var hosts = lost.OfType<HostToRebuild>().ToList();
+        if (hosts.Count == 0)
+        {
+            // A rebuild continues without the package of a load balancer. If only that is left, not everything works.
+            SiteErrors.RequirePrepared([.. named.Select(WithUninstalledServices)], archives.Nodes);
+        }
+
         var joining = hosts.Select(host => host.Member).OfType<MemberToRejoin>();
         return new SiteFacts([.. named.Select(host => host.Node)], hosts)
         {
             Archives = archives.Observed,
             Move = await SiteMove.ReadAsync(deployment, state, archives, hosts, cancellation).ConfigureAwait(false),
+            IsZabbixDown = database is { Zabbix: [_, ..] reports }
+                && !reports.Any(server => server.Status == ZabbixHaStatus.Active && WaitForZabbix.IsRunning(server)),
             DatabaseSize = database?.Size ?? 0,
             UnfitBackup = hosts.Exists(host => host.Server is not null)
                 ? await FindUnfitBackupAsync(deployment, database!.Primary, cancellation).ConfigureAwait(false)
@@ -64,6 +80,23 @@ internal sealed record SiteFacts(IReadOnlyList<INode> Named, IReadOnlyList<HostT
             EtcdVersions = await JoiningVersion.ReadAsync(joining, cancellation).ConfigureAwait(false),
         };
     }
+
+    private static async Task<NewHost> WithLostServicesAsync(
+        DrTopology topology, NewHost host, ArchivedNode archived, CancellationToken cancellation)
+    {
+        var history = new ServiceHistory(topology);
+        history.Consider(archived.Archive.Path, archived.Files);
+        var found = await CompanionReading.ReadAsync(topology, host.Node, history, cancellation).ConfigureAwait(false);
+        var down = found.Down.Select(service => service.Unit).Intersect(history.Archived([]));
+        return host with { LostServices = [.. found.Lost, .. down] };
+    }
+
+    private static NewHost WithUninstalledServices(NewHost host) => host with
+    {
+        Missing = [.. host.LostServices.Select(unit => $"the service {unit}")],
+        LacksOnlyAccounts = false,
+        Optional = [],
+    };
 
     private static async Task<PgBackRestBackup?> FindUnfitBackupAsync(
         DeploymentSession deployment, PrimaryNode primary, CancellationToken cancellation)

@@ -105,6 +105,7 @@ public static class SiteRestorePlan
             Observed =
             [
                 .. site.Archives,
+                .. SiteRestoreRequest.Observe(state.Topology, nodes, facts.IsZabbixDown),
                 .. site.Hosts.Select(host => new DrObservation($"{host.Node.Name} lost", host.Describe())),
                 .. site.Hosts.SelectMany(host => RebuildNotices.For(host.Node.Name, host.Left)),
                 .. RebuildNotices.OfArchives(state),

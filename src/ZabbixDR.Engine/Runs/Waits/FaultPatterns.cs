@@ -86,6 +86,7 @@ internal static partial class FaultPatterns
         @"contains errors|could not load .*pg_(hba|ident)|yaml\.\w+\.\w+Error|ConfigParseError|invalid entry "
         + "|unknown parameter|wrong value of|cannot (open|load) config|flag provided but|failed to verify flags"
         + @"|invalid value .* for ETCD|ERROR: \[0(29|31|32|37)\](?!.*info file)"
+        + @"|\[ALERT\].* parsing \["
         + "|unmet condition|failed condition check")]
     private static partial Regex Configuration();
 

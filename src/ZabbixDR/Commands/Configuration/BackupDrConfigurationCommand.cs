@@ -1,4 +1,5 @@
 using System.Management.Automation;
+using ZabbixDR.Completers;
 using ZabbixDR.Engine;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Store;
@@ -23,6 +24,9 @@ namespace ZabbixDR.Commands.Configuration;
 /// complete one, nor the only one with the main file of a service. With -Directory it removes nothing.</para>
 /// <para>If a node no longer has the main configuration file of a service, such as zabbix_server.conf, and an older
 /// archive does, the new archive is Partial. A warning says how to put the file back.</para>
+/// <para>The same holds for a service beside the roles, such as HAProxy, keepalived, a web server or a Zabbix proxy,
+/// that is no longer enabled, or has only the settings of its package. The last archive with that service stays in use
+/// for the node, and does not expire, until the service is back or you use -AcceptServiceRemoval.</para>
 /// <para>A node that cannot be read is an error, and the archive of the other nodes has the status Partial. The command
 /// abandons a node that stops answering during the transfer after 15 to 30 seconds, and one whose files are larger than
 /// 1 GiB. It uses at most two thirds of the free disk space. Errors come last, so the archive is copied and old ones
@@ -36,6 +40,10 @@ namespace ZabbixDR.Commands.Configuration;
 /// <code>Backup-DrConfiguration -Directory /mnt/usb -IncludeHostKey | Format-List Status, Reason, Path, Sha256</code>
 /// <para>Writes the archive to another directory, with the SSH host keys, and shows if anything is missing from
 /// it.</para>
+/// </example>
+/// <example>
+/// <code>Backup-DrConfiguration -AcceptServiceRemoval lb-1</code>
+/// <para>Backs up all nodes after you have removed a service from lb-1. A rebuild no longer brings it back.</para>
 /// </example>
 /// <seealso cref="GetDrConfigurationBackupCommand"/>
 /// <seealso cref="GetDrConfigurationPathCommand"/>
@@ -65,11 +73,19 @@ public sealed class BackupDrConfigurationCommand : StoreCmdlet
     [ValidateRange(1, 1024)]
     public int ThrottleLimit { get; set; } = NodeFanOut.DefaultThrottleLimit;
 
+    /// <summary>
+    /// Names of the nodes from which you have removed services on purpose. This archive then defines their services.
+    /// You need it only once. Do not use it for a host that came back empty.
+    /// </summary>
+    [Parameter, ArgumentCompleter(typeof(NodeCompleter)), ValidateNotNullOrEmpty]
+    public string[] AcceptServiceRemoval { get; set; } = [];
+
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
         var archives = Deployment.Configuration;
         var directory = archives.Directory(FileSystemPath(Directory));
+        List<INode> accepted = [.. AcceptServiceRemoval.Select(name => Deployment.Nodes.Get(name))];
         var store = new ArchiveStore(archives, directory);
         var target = directory + store.DescribeKeeping(expires: Directory is null);
         if (AskToChange(target, $"Write the configuration of {Deployment.Topology.Nodes.Count} nodes")
@@ -80,7 +96,7 @@ public sealed class BackupDrConfigurationCommand : StoreCmdlet
 
         using var progress = Progress("Backing up configuration");
         var outcome = await BackUpConfiguration.RunAsync(
-            archives, directory, IncludeHostKey, ThrottleLimit, progress, cancellation);
+            archives, directory, IncludeHostKey, ThrottleLimit, progress, cancellation, accepted);
         WriteFailuresLast(outcome.Failures);
         foreach (var lost in outcome.Lost)
         {

@@ -23,6 +23,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>A service that works is left alone, so you can run the command again. At the end, PostgreSQL has a synchronous
 /// standby again if it had one, and all services start with their hosts. how-it-works.md explains the steps (see
 /// about_ZabbixDR_Recovery).</para>
+/// <para>It also restores and starts a load balancer, a web server or a proxy that the archive has, and that is lost or
+/// stopped. If the roles of that host work, it restores only the files of that service.</para>
 /// <para>Data and files that are found on the hosts are kept beside the new ones. /etc/fstab is left to you: if it
 /// mounts the backup repository, mount it first. At the end, a warning names each check of Test-DrReadiness that
 /// fails.</para>

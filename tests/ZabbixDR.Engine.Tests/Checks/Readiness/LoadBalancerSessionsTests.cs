@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Tests.Observation;
 
 namespace ZabbixDR.Engine.Tests.Checks.Readiness;
@@ -13,8 +14,30 @@ public sealed class LoadBalancerSessionsTests
     [InlineData("", CheckStatus.Skipped)]
     public void The_section_that_asks_for_the_primary_must_close_its_sessions(string words, CheckStatus status)
     {
-        var rows = new LoadBalancerSessions().Rows(new SampleDeployment(), [new("node", words.Split('|'))]);
-
-        Assert.Equal(status, Assert.Single(rows).Status);
+        Assert.Equal(status, Assert.Single(Rows(words, new([], []))).Status);
     }
+
+    [Fact]
+    public void A_load_balancer_that_is_lost_or_stopped_fails_instead_of_having_no_result()
+    {
+        var stopped = new ServiceReading(NodeRole.Frontend, "keepalived.service", "failed", TimeSpan.FromDays(1));
+
+        var rows = Rows("", new([stopped], ["haproxy.service", "nginx.service"]));
+
+        Assert.Equal(["Fail lost", "Fail failed"], rows.Select(row => $"{row.Status} {row.Actual}"));
+    }
+
+    [Fact]
+    public void A_node_that_has_lost_a_service_is_not_as_in_its_archive()
+    {
+        var lost = new NodeChanges([], new([], ["nginx.service"]));
+
+        var row = Assert.Single(new ConfigurationCurrent().Rows(new SampleDeployment(), new([new("lb", lost)])));
+
+        Assert.Equal(CheckStatus.Fail, row.Status);
+        Assert.Contains("Restore-DrSite -Node lb", row.Remediation, StringComparison.Ordinal);
+    }
+
+    private static IEnumerable<DrCheck> Rows(string words, CompanionReading services) =>
+        new LoadBalancerSessions().Rows(new SampleDeployment(), [new("node", new(words.Split('|'), services))]);
 }

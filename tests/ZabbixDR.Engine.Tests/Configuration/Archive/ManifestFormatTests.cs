@@ -6,7 +6,8 @@ namespace ZabbixDR.Engine.Tests.Configuration.Archive;
 
 /// <summary>
 /// manifest-2.json is what Backup-DrConfiguration wrote for one server of the colocated lab, without most entries
-/// under /etc and most packages. Never edit it.
+/// under /etc and most packages. manifest-3.json is what it wrote for a load balancer that had come back empty, with
+/// only the entries of HAProxy and its own packages. Never edit them.
 /// </summary>
 public sealed class ManifestFormatTests
 {
@@ -22,5 +23,19 @@ public sealed class ManifestFormatTests
         Assert.True(JsonNode.DeepEquals(JsonNode.Parse(stored), JsonNode.Parse(ManifestJson.Write(manifest))));
         Assert.Equal("/data/postgres/zabbix-cluster-17/data", new PathTree(node.LayoutEntries()).Resolve("/pg/data"));
         Assert.Contains(new HostNeed("program", "/usr/local/bin/etcd", IsRequired: true), HostNeed.Of(node));
+    }
+
+    [Fact]
+    public async Task A_manifest_of_format_3_is_read_with_every_value()
+    {
+        var path = Path.Combine(AppContext.BaseDirectory, "Configuration", "Archive", "Recorded", "manifest-3.json");
+        var stored = await File.ReadAllBytesAsync(path);
+
+        var manifest = await ManifestJson.ReadAsync(new MemoryStream(stored), default);
+
+        var services = Assert.Single(manifest.Nodes).Services!;
+        Assert.True(JsonNode.DeepEquals(JsonNode.Parse(stored), JsonNode.Parse(ManifestJson.Write(manifest))));
+        Assert.Equal(["haproxy.service", "keepalived.service"], services.Lost);
+        Assert.Contains(manifest.Nodes[0].Entries, entry => services.DefaultFiles.Contains(entry.Sha256));
     }
 }

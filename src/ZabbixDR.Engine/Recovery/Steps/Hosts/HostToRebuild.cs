@@ -2,6 +2,8 @@ using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Compare;
 using ZabbixDR.Engine.Configuration.Layout;
+using ZabbixDR.Engine.Configuration.Paths;
+using ZabbixDR.Engine.Configuration.Services;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
@@ -49,6 +51,9 @@ internal sealed record HostToRebuild(INode Node)
     /// <summary>The other services of the old host to start, such as the pooler.</summary>
     public IReadOnlyList<string> Services { get; init; } = [];
 
+    /// <summary>Those of them that define the host, and are missing or down.</summary>
+    public IReadOnlyList<string> LostServices { get; init; } = [];
+
     /// <summary>The settings of the system to put into effect, with the firewall.</summary>
     public IReadOnlyList<SystemSetting> Settings { get; init; } = [];
 
@@ -64,7 +69,7 @@ internal sealed record HostToRebuild(INode Node)
         [.. new[] { Member?.Unit, Server?.Unit, ZabbixUnit }.OfType<string>()];
 
     /// <summary>What is lost there, for the plan.</summary>
-    public string Describe() => string.Join(", ", Units.DefaultIfEmpty("configuration files"));
+    public string Describe() => string.Join(", ", Units.Concat(LostServices).DefaultIfEmpty("configuration files"));
 
     /// <summary>Finds what is lost on a host; null if everything there works.</summary>
     /// <exception cref="DrException">
@@ -88,9 +93,10 @@ internal sealed record HostToRebuild(INode Node)
         var reports = database?.Zabbix ?? [];
         var hasZabbix = roles.Contains(NodeRole.ZabbixServer)
             && !await RunsZabbixAsync(host, reports, cancellation).ConfigureAwait(false);
+        List<string> lost = [.. host.Services.Intersect(host.LostServices)];
         if (host.Units.Count > 0 && !hasMember && server is null && !hasZabbix)
         {
-            return null;
+            return await FindServicesAsync(deployment, archived, host, lost, cancellation).ConfigureAwait(false);
         }
 
         // Beside a service that works, the pooler and the layout may be in use.
@@ -113,13 +119,14 @@ internal sealed record HostToRebuild(INode Node)
                 ? await FindZabbixAsync(source, host, reports, cancellation).ConfigureAwait(false)
                 : null,
             OwnUnits = host.OwnUnits,
+            LostServices = lost,
             Move = archived.Move,
             Layout = host.Layout.Expected,
             Left = await FindLeftAsync(deployment, archived, host, cancellation).ConfigureAwait(false),
         };
 
-        List<string> others = [.. isBare ? host.Services : host.Services.Except(host.Enabled)];
-        return files is null && rebuilt.Units.Count + archived.Move.Edits.Count == 0 ? null : rebuilt with
+        List<string> others = [.. isBare ? host.Services : host.Services.Except(host.Enabled.Except(lost))];
+        return files is null && rebuilt.Units.Count + lost.Count + archived.Move.Edits.Count == 0 ? null : rebuilt with
         {
             Files = files?.WithStart([.. rebuilt.Units, .. others]),
             Services = others,
@@ -132,12 +139,14 @@ internal sealed record HostToRebuild(INode Node)
     public static async Task<NodeToRestore?> FindFilesAsync(
         DeploymentSession deployment,
         ArchivedNode archived, NewHost host,
-        CancellationToken cancellation)
+        CancellationToken cancellation,
+        PathPatterns? only = null)
     {
         archived = archived with { Created = host.Layout.Missing(host.Layout.Restored) };
         var restored = new RestoredFiles(deployment.Configuration, archived, host.Node);
         var paths = EntryDifference.ByPath(archived.Files.Entries).Keys.Where(Restores(deployment, archived, host))
-            .Where(path => !restored.IsKept(path)).Select(path => SafeText.Of(path)).ToHashSet(StringComparer.Ordinal);
+            .Where(path => !restored.IsKept(path) && only?.Include(path) is not false)
+            .Select(path => SafeText.Of(path)).ToHashSet(StringComparer.Ordinal);
         var files =
             await NodeToRestore.LookAsync(deployment, host.Node, archived, paths, cancellation).ConfigureAwait(false);
         return files is null ? null : files with { IsRebuilt = true };
@@ -169,6 +178,25 @@ internal sealed record HostToRebuild(INode Node)
         var config = await EtcdMemberConfig.ReadAsync(
             node, unit, source.Paths, path => source.ReadAsync(path, cancellation), cancellation).ConfigureAwait(false);
         return new MemberToRejoin(node, unit, config, run);
+    }
+
+    // The roles of this host work, and their files may be newer than the archive. So only these services get theirs.
+    private static async Task<HostToRebuild?> FindServicesAsync(
+        DeploymentSession deployment,
+        ArchivedNode archived,
+        NewHost host,
+        List<string> lost,
+        CancellationToken cancellation)
+    {
+        if (lost.Count == 0)
+        {
+            return null;
+        }
+
+        var paths = HostServices.PathsOf(lost, archived.Files, deployment.Topology);
+        host = host with { Layout = host.Layout with { IsInUse = true } };
+        var files = await FindFilesAsync(deployment, archived, host, cancellation, paths).ConfigureAwait(false);
+        return new(host.Node) { Files = files?.WithStart(lost), Services = lost, LostServices = lost };
     }
 
     private static Func<string, bool> Restores(DeploymentSession deployment, ArchivedNode archived, NewHost host)

@@ -34,6 +34,9 @@ internal sealed record NewHost(INode Node, NodePaths Paths, IReadOnlyList<string
     /// <summary>The other services of the old host that can be started here.</summary>
     public IReadOnlyList<string> Services { get; init; } = [];
 
+    /// <summary>The services beside the roles that the old host had, and that are missing or down here.</summary>
+    public IReadOnlyList<string> LostServices { get; init; } = [];
+
     /// <summary>
     /// The archive's files. All are put into effect, not only those that differ: an abandoned run may have restored
     /// them.
