@@ -1,7 +1,6 @@
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Repository;

@@ -1,5 +1,4 @@
 using System.Text;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Store;
