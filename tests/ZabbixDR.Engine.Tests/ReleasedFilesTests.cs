@@ -96,6 +96,25 @@ public sealed class ReleasedFilesTests
         Lines(file).Zip(JournalLine.ReadAll(Text(file))),
         line => AssertKept(JsonNode.Parse(line.First), JsonNode.Parse(line.Second.ToJson())));
 
+    [Theory]
+    [MemberData(nameof(Files), "journals/*")]
+    public void The_final_backup_of_a_released_run_can_be_skipped(string file)
+    {
+        var history = RunHistory.Merge([(RunHistory.Here, JournalLine.ReadAll(Text(file)))])!;
+        var endsWithBackup = history.Plan.Runbook is "PointInTime" or "ClusterRestore"
+            && !OutdatedRun.IsOne(history.Plan);
+
+        Assert.True(!endsWithBackup || history.FinalBackup is not null);
+        Assert.True(history.Plan.Runbook != "SiteRestore" || history.FinalBackup is null);
+        Assert.Equal(
+            history.StepsLeft.Where(step => step != history.FinalBackup), history.SkippingBackup().StepsLeft);
+    }
+
+    [Theory]
+    [MemberData(nameof(Files), "finished/*")]
+    public void No_backup_is_due_after_a_released_run_that_took_its_own(string file) =>
+        Assert.Null(RunHistory.Merge([(RunHistory.Here, JournalLine.ReadAll(Text(file)))])!.DueBackup);
+
     // A journal has this status as a fact of a step that is done.
     [Theory]
     [InlineData("7db38639/journals/ClusterRestore.jsonl")]

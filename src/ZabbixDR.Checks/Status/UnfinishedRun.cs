@@ -92,6 +92,18 @@ internal static class UnfinishedRun
             };
         }
 
+        if (options.MustSkipBackup)
+        {
+            var lost = missing is [] ? null : $"Make sure that {string.Join(", ", missing)} stays off.";
+            return scenario with
+            {
+                Cause = options.LastFailure!.Detail,
+                Decision = Sentences(mayWork, lost, "Finish the run without its backup, which is then still due."),
+                Next = choice.Command,
+                Note = options.Resume is { } retry ? $"If you have corrected the cause: {retry}." : null,
+            };
+        }
+
         var (isInVain, resumes) = (options.IsResumeInVain, choice.Action == RunAction.Resume);
         var failure = options.WasStopped ? null : options.LastFailure;
         var off = string.Join(", ", choice.Action == RunAction.Undo ? options.MissingForUndo : missing);
@@ -119,6 +131,7 @@ internal static class UnfinishedRun
             Note = Sentences(
                 $"Ask {run.Lines[^1].Operator}. Get-DrRun {run.Plan.Id} shows its steps and its error.",
                 resumes && options.Undo is { } back ? $"To roll back instead: {back}." : null,
+                options.ResumeWithoutBackup is { } finish ? $"To finish it without its backup: {finish}." : null,
                 isInVain && options.Resume is { } again ? $"To try again: {again}." : null,
                 !resumes && run.PastReturn is null
                     ? "Once the service is back, repeat the run's command if you still need it."

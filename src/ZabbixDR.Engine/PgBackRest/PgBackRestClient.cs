@@ -288,6 +288,14 @@ public sealed class PgBackRestClient
         return read with { Databases = [.. content.Databases.Where(one => one.Repository == repository)] };
     }
 
+    /// <inheritdoc cref="RepositoryReader.HistoryAsync"/>
+    internal Task<IReadOnlyList<string>> ListHistoryAsync(INode node, int repository, CancellationToken cancellation) =>
+        new RepositoryReader(On(node), node).HistoryAsync(repository, cancellation);
+
+    /// <inheritdoc cref="PgBackRestCommands.RemoveByHand"/>
+    internal IReadOnlyList<string> RemoveByHand(int repository, string path) =>
+        _commands.RemoveByHand(repository, path);
+
     /// <summary>Runs pgBackRest's verify, which reads every file of a repository and compares its checksum.</summary>
     /// <param name="node">The node on which pgBackRest runs.</param>
     /// <param name="repository">The repository's number.</param>

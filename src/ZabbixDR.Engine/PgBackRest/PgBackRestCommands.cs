@@ -247,6 +247,17 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
         return Query(Question("manifests", Stanza, repository), [.. options, "repo-ls", $"backup/{Stanza}"], timeLimit);
     }
 
+    /// <summary>The folder with the manifests of all sets, also of removed ones.</summary>
+    public string HistoryFolder => $"backup/{Stanza}/backup.history";
+
+    /// <summary>Lists the names in <see cref="HistoryFolder"/>. A missing folder gives an empty list.</summary>
+    public ObservingCommand ListHistory(int repository) =>
+        Query(null, [.. Files(repository), "--recurse", .. Quiet, "repo-ls", HistoryFolder]);
+
+    /// <summary>The words with which an administrator removes one file from a repository.</summary>
+    public IReadOnlyList<string> RemoveByHand(int repository, string path) =>
+        [Program, .. Config, .. Files(repository), "repo-rm", path];
+
     /// <summary>
     /// Reads only the line of one set from <c>backup.info</c>. The file also holds the passphrase of the sets.
     /// </summary>

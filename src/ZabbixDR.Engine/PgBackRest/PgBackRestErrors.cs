@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.PgBackRest.Info;
 
 namespace ZabbixDR.Engine.PgBackRest;
 
@@ -31,6 +32,9 @@ internal static partial class PgBackRestErrors
 
     private const string CheckLogin = "The repository host refuses the SSH login of pgBackRest's user. Check that "
         + "user's key, and authorized_keys of the account on the repository host.";
+
+    private const string CheckLabels = "A clock is or was wrong, or that backup was taken in a time zone east of UTC. "
+        + "Test-DrReadiness backup.label,node.clock names the remedy.";
 
     private const string MountAgain =
         "The file server has replaced the export. Run Dismount-PgBackRestRepository, then Mount-PgBackRestRepository.";
@@ -303,10 +307,13 @@ internal static partial class PgBackRestErrors
     private static DrException PgBackRestFailed(string node, NodeCommand command, int code, string text) =>
         DrException.Of(
             DrErrorKind.Remote, node, Running(command), Back(code, text),
-            IsNotGranted(text)
-                ? CheckGrant
-                : "The message is from pgBackRest. Its log on the node has more details, by default in "
-                  + "/var/log/pgbackrest.");
+            text switch
+            {
+                _ when IsNotGranted(text) => CheckGrant,
+                _ when BackupLabel.IsRefusedIn(text) => CheckLabels,
+                _ => "The message is from pgBackRest. Its log on the node has more details, by default in "
+                    + "/var/log/pgbackrest.",
+            });
 
     /// <error>pgBackRest cannot connect from one host to a PostgreSQL host, over TLS or SSH.</error>
     public static DrException ServerConnectionFailed(string node, string tried, string text) =>

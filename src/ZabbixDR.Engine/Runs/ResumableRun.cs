@@ -25,6 +25,7 @@ public static class ResumableRun
     {
         var found = await ReadLeftovers.AllAsync(deployment, request.Fenced, cancellation).ConfigureAwait(false);
         var history = found.Find(request.Run) ?? throw KnownRuns.RunNotFound(request.Run);
+        history = request.SkipsBackup ? WithoutBackup(history) : history;
         var options = new RunOptions(history, found);
         if (options.NoResume is { } refusal)
         {
@@ -46,4 +47,17 @@ public static class ResumableRun
             ? throw RunRefusals.LossHasGrown(request.Run, loss.Text, options)
             : (history, loss);
     }
+
+    private static RunHistory WithoutBackup(RunHistory history) =>
+        history.FinalBackup is null ? throw RunHasNoFinalBackup(history.Plan) : history.SkippingBackup();
+
+    /// <error>-SkipBackup was given for a run that takes no backup after its point of no return.</error>
+    private static DrException RunHasNoFinalBackup(DrPlan plan) => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        $"Resuming run {plan.Id} without its final backup",
+        plan.Steps.Any(step => step is IBackupStep)
+            ? "its later steps need the backup: Patroni builds a standby from it"
+            : "the run takes no backup",
+        "Leave -SkipBackup out.");
 }

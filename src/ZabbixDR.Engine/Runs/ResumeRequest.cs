@@ -9,4 +9,7 @@ public sealed record ResumeRequest(string Run)
 
     /// <summary>Whether the run may lose more than its operator agreed to when it began.</summary>
     public bool AcceptsLoss { get; init; }
+
+    /// <summary>Whether the run ends without the backup that follows its point of no return.</summary>
+    public bool SkipsBackup { get; init; }
 }

@@ -94,10 +94,7 @@ internal sealed class RunExecutor
         var fence = await TakeAsync(isNew, cancellation).ConfigureAwait(false);
         try
         {
-            var dropped = _history.Dropped is []
-                ? null
-                : new Dictionary<string, string> { [JournalLine.FencedFact] = string.Join(',', _history.Dropped) };
-            JournalLine Take(JournalLine line) => line with { Fence = fence, Facts = dropped };
+            JournalLine Take(JournalLine line) => line with { Fence = fence, Facts = DescribeDropped() };
             await WriteAsync(JournalEvent.Taken, null, Take, cancellation).ConfigureAwait(false);
             if (DeadServices is { } dead && !_history.HasSucceeded)
             {
@@ -124,6 +121,22 @@ internal sealed class RunExecutor
         await CloseAsync(DrRunStatus.Succeeded, facts).ConfigureAwait(false);
         await _lock.ReleaseAsync(CancellationToken.None).ConfigureAwait(false);
         return _history.Describe();
+    }
+
+    private Dictionary<string, string>? DescribeDropped()
+    {
+        var facts = new Dictionary<string, string>();
+        if (_history.Dropped is [_, ..] nodes)
+        {
+            facts[JournalLine.FencedFact] = string.Join(',', nodes);
+        }
+
+        if (_history is { SkipsBackup: true, FinalBackup: { } backup })
+        {
+            facts[JournalLine.SkippedFact] = backup.Id;
+        }
+
+        return facts.Count == 0 ? null : facts;
     }
 
     // The start has an id of its own in the journal. If its step counted as begun again, the next resume would repeat
@@ -237,6 +250,12 @@ internal sealed class RunExecutor
         {
             var (status, state) = await watch.RunAsync(WorkAsync, cancellation).ConfigureAwait(false);
             await EndAsync(step, status, state, Worked()).ConfigureAwait(false);
+        }
+        catch (DrException failure) when (
+            _history.SkipsBackup && step is RunStep known && known.FailsWithoutBackup(failure.Id))
+        {
+            var state = StepState.Incomplete($"{failure.Finding}. Follow Get-DrScenario");
+            await EndAsync(step, DrStepStatus.Done, state, Worked()).ConfigureAwait(false);
         }
         catch (Exception error) when (error is DrException or OperationCanceledException
             || NodeErrors.IsUnexpected(error))

@@ -57,6 +57,14 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
         ? null
         : RunCommands.Resume(Id).With("Fenced", Missing).With("AcceptLoss", found.Loss is { ExceedsConsent: true });
 
+    /// <summary>The command that finishes a run that has failed at its final backup; null for any other run.</summary>
+    public CmdletCall? ResumeWithoutBackup => LastFailure is { Step: { } step } && step == history.FinalBackup?.Id
+        ? new RunOptions(history.SkippingBackup(), found).Resume?.With("SkipBackup")
+        : null;
+
+    /// <summary>Whether only the final backup keeps the run from its end, and a resume would not change that.</summary>
+    public bool MustSkipBackup => (Resume is null || IsResumeInVain) && ResumeWithoutBackup is not null;
+
     /// <summary>The command that undoes the run; null if none would work, or if the run has ended.</summary>
     public CmdletCall? Undo => HasEnded || LacksQuorum || found.Undo.Unknown is not null ? null : Rollback;
 
@@ -111,6 +119,7 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
         { Instead: { } next, HasEnded: false, Missing: [], NoResume: null } =>
             new(RunAction.StartOver, ((next.UndoesFirst ? Undo : null) ?? Abandon).Then(next.Command)),
         { Resume: { } resume, IsResumeInVain: false } => new(RunAction.Resume, resume),
+        { ResumeWithoutBackup: { } finish } => new(RunAction.Resume, finish),
         { Undo: { } undo } => new(RunAction.Undo, undo),
         _ => new(RunAction.Abandon, Abandon),
     };
@@ -134,6 +143,13 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
                     + (Resume is null || Instead.IsOnlyWay ? "" : $" If you can fix the cause: {Resume}.");
             }
 
+            if (MustSkipBackup)
+            {
+                return (Missing is [] ? "" : $"If you cannot bring {string.Join(", ", Missing)} back, keep it off. ")
+                    + $"Finish the run without its backup: {ResumeWithoutBackup}. Then follow Get-DrScenario."
+                    + (Resume is null ? "" : $" If you can fix the cause, resume with: {Resume}.");
+            }
+
             var (missing, resumes) = (string.Join(", ", Missing), Choice.Action == RunAction.Resume);
             string?[] sentences =
             [
@@ -149,6 +165,7 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
                     _ when Missing is [] => $"Fix the cause, then resume with: {Resume}.",
                     _ => $"Resume without it: {Resume}.",
                 },
+                ResumeWithoutBackup is { } finish ? $"Or finish the run without its backup: {finish}." : null,
                 Undo is null ? null : $"{(resumes ? "Or undo" : "Undo")} the run with: {Undo}.",
                 history is { Plan.Request: UndoableRequest, PastReturn: { } begun } && !HasEnded
                     ? $"The run cannot be undone any more, because this step has begun: {begun.What}."

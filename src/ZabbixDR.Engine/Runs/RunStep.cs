@@ -53,6 +53,9 @@ internal abstract record RunStep : DrPlanStep, IStepWork
     /// <summary>Whether a repeat would end with the error of this id again.</summary>
     public virtual bool FailsAgain(string error, RunLeftovers found) => false;
 
+    /// <summary>Whether a skipped final backup explains the error of this id. The run then continues.</summary>
+    public virtual bool FailsWithoutBackup(string error) => false;
+
     /// <summary>
     /// The nodes besides <see cref="DrPlanStep.Node"/> that the step asks or waits for. If one of them is lost, the
     /// operator must fence it before the run is resumed.

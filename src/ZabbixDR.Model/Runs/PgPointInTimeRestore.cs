@@ -36,7 +36,7 @@ public sealed record PgPointInTimeRestore : DrRun
     /// <summary>What came back, what was lost, and what acts in the recovered data or was held back.</summary>
     public IReadOnlyList<PgRecoveryFinding> Findings { get => field.Listed(); init; } = [];
 
-    /// <summary>The full backup that was taken afterwards; null if archiving does not work.</summary>
+    /// <summary>The full backup that was taken afterwards; null if it was left out, and is still due.</summary>
     public required string? Backup { get; init; }
 
     /// <summary>The directory with the old data on <see cref="Node"/>; null if it was overwritten.</summary>

@@ -24,6 +24,12 @@ public sealed class PlanPrerequisitesTests
     public void A_recovery_that_ends_with_a_backup_requires_that_pgBackRest_is_not_stopped(string plan) =>
         Assert.Contains(PlanPrerequisites.Of(Plan(plan)), need => need is PgBackRestStartNeeded { IsOptional: false });
 
+    [Theory]
+    [InlineData("PointInTime")]
+    [InlineData("ClusterRestore")]
+    public void A_label_in_the_future_is_a_warning_before_a_recovery_and_no_refusal(string plan) =>
+        Assert.Contains(PlanPrerequisites.Of(Plan(plan)), need => need is BackupLabelNeeded { IsOptional: true });
+
     [Fact]
     public void An_undo_is_never_refused() => Assert.All(
         PlanPrerequisites.Of(Plan("PointInTime") with { Undoes = "another" }), need => Assert.True(need.IsOptional));

@@ -16,6 +16,9 @@ public sealed record NodeClock(TimeSpan Skew, TimeSpan Uncertainty)
     /// <summary>The minimum difference between the clocks.</summary>
     public TimeSpan AtLeast => Skew.Duration() > Uncertainty ? Skew.Duration() - Uncertainty : TimeSpan.Zero;
 
+    /// <summary>That minimum, negative if the node's clock is behind.</summary>
+    internal TimeSpan CertainSkew => Skew < TimeSpan.Zero ? -AtLeast : AtLeast;
+
     /// <summary>Reads the node's time. A login or a busy node delays an answer, so the fastest one counts.</summary>
     /// <exception cref="DrException"><c>ClockUnreadable</c>, and those of <see cref="INode"/>.</exception>
     public static async Task<NodeClock> ReadAsync(INode node, CancellationToken cancellation)
@@ -30,7 +33,8 @@ public sealed record NodeClock(TimeSpan Skew, TimeSpan Uncertainty)
         return best;
     }
 
-    private static async Task<NodeClock> ReadOnceAsync(INode node, CancellationToken cancellation)
+    /// <summary>Reads the node's time with one request, which is enough to find a large difference.</summary>
+    internal static async Task<NodeClock> ReadOnceAsync(INode node, CancellationToken cancellation)
     {
         var asked = Clock.Now;
         var watch = ElapsedTimer.StartNew();

@@ -51,6 +51,21 @@ internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
         return files.Select(file => WalArchive.SegmentIn(file.Path)).OfType<string>().ToHashSet(StringComparer.Ordinal);
     }
 
+    /// <summary>The paths of the manifests in backup.history.</summary>
+    /// <exception cref="DrException">
+    /// Those of <see cref="PgBackRestErrors.From"/> and of <see cref="INode"/>.
+    /// </exception>
+    public async Task<IReadOnlyList<string>> HistoryAsync(int repository, CancellationToken cancellation)
+    {
+        var result = await RunAsync(commands.ListHistory(repository), cancellation).ConfigureAwait(false);
+        return
+        [
+            .. from name in result.Lines
+               where name.EndsWith(".manifest.gz", StringComparison.Ordinal) && SafeName.Is(name, "/")
+               select $"{commands.HistoryFolder}/{name}",
+        ];
+    }
+
     private async Task<Dictionary<int, TimelinePath>> WaysAsync(
         int repository, WalArchive archive, IReadOnlyList<PgBackRestBackup> backups, CancellationToken cancellation)
     {

@@ -82,7 +82,8 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
     {
         var members = history.Plan.Steps.OfType<JoinMember>().ToList();
         return members.Count(history.IsDropped) * 2 < members.Count
-            && !history.Plan.Steps.Any(step => step is RestoreBackupSet or TakeFullBackup && history.IsDropped(step));
+            && !history.Plan.Steps.Where(history.IsDropped)
+                .Any(step => step is RestoreBackupSet || (step is TakeFullBackup && !history.SkipsBackup));
     }
 
     internal RecoverySearch Search(string node) =>

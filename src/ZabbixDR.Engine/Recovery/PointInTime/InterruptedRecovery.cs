@@ -27,7 +27,8 @@ internal sealed class InterruptedRecovery(RunHistory history)
     public bool CanDropNodes =>
         !history.Dropped.Contains(Target)
         && !(history.Dropped.Contains(OldPrimary) && StopOf(OldPrimary!) is null)
-        && !Plan.Steps.OfType<TakeFullBackup>().Any(step => history.IsDropped(step) && !history.IsDone(step));
+        && (history.SkipsBackup
+            || !Plan.Steps.OfType<TakeFullBackup>().Any(step => history.IsDropped(step) && !history.IsDone(step)));
 
     private DrPlan Plan => history.Plan;
 

@@ -18,6 +18,9 @@ internal sealed record JournalLine
     /// <summary>The fact with the nodes that a resumed run leaves out, in the line that takes the lock.</summary>
     public const string FencedFact = "fenced";
 
+    /// <summary>The fact with the id of a step that a resumed run skips, in the line that takes the lock.</summary>
+    public const string SkippedFact = "skipped";
+
     /// <summary>The fact with the error's id, in the line of a failed step.</summary>
     public const string ErrorFact = "error";
 

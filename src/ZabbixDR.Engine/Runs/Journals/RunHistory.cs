@@ -26,6 +26,7 @@ internal sealed class RunHistory
         DisputedBy = disputedBy;
         Dropped = lines.Select(line => line.Facts?.GetValueOrDefault(JournalLine.FencedFact))
             .LastOrDefault(names => names is not null)?.Split(',') ?? [];
+        SkipsBackup = lines.Exists(line => line.Facts?.ContainsKey(JournalLine.SkippedFact) is true);
     }
 
     public DrPlan Plan { get; }
@@ -58,6 +59,16 @@ internal sealed class RunHistory
 
     /// <summary>The nodes that were lost after the plan was made, and whose remaining steps are skipped.</summary>
     public IReadOnlyList<string> Dropped { get; private set; }
+
+    /// <summary>Whether the operator has chosen to end the run without <see cref="FinalBackup"/>.</summary>
+    public bool SkipsBackup { get; private set; }
+
+    /// <summary>The backup after the point of no return; null if the plan has none.</summary>
+    public DrPlanStep? FinalBackup =>
+        Plan.Steps.SkipWhile(step => !step.PointOfNoReturn).FirstOrDefault(step => step is IBackupStep);
+
+    /// <summary>The final backup, if the run has succeeded without it.</summary>
+    public DueBackup? DueBackup => HasSucceeded ? (FinalBackup as IBackupStep)?.DueAfter(this) : null;
 
     /// <summary>All nodes that the operator has fenced, for the plan or later.</summary>
     public IEnumerable<string> LeftOut =>
@@ -96,6 +107,7 @@ internal sealed class RunHistory
         .. HasSucceeded || PastReturn is not null ? Plan.ToDo : [],
         .. NameList.ByText(Plan.Steps.OfType<RunStep>().Where(IsDone).Where(HasBegun).SelectMany(step => step.ToDo())),
         .. HasSucceeded && Plan.Request is RecoveryRequest request ? request.ToDo(Plan) : [],
+        .. DueBackup is null ? [] : new[] { "A full backup is still due. Get-DrScenario names the next command." },
     ];
 
     /// <summary>Why the run can only be abandoned; null if it can continue.</summary>
@@ -155,7 +167,18 @@ internal sealed class RunHistory
         return copy;
     }
 
-    public bool IsDropped(DrPlanStep step) => Dropped.Contains(step.Node);
+    /// <summary>The run as it continues without its final backup.</summary>
+    public RunHistory SkippingBackup()
+    {
+        var copy = (RunHistory)MemberwiseClone();
+        copy.SkipsBackup = true;
+        return copy;
+    }
+
+    /// <summary>Whether the run leaves a step out: its node is fenced, or it is the skipped backup.</summary>
+    public bool IsDropped(DrPlanStep step) => Dropped.Contains(step.Node) || IsSkippedBackup(step);
+
+    private bool IsSkippedBackup(DrPlanStep step) => SkipsBackup && step.Id == FinalBackup?.Id;
 
     /// <summary>
     /// Refuses to resume or undo the run if it would change a node that has no copy of the plan: an attacker who
@@ -232,6 +255,9 @@ internal sealed class RunHistory
     {
         var line = Last(step);
         var isSkipped = IsDropped(step) && !IsDone(step);
+        var reason = IsSkippedBackup(step)
+            ? "the full backup was skipped, and is still due"
+            : "the node is fenced. When it is back, follow Get-DrScenario";
         var index = Plan.Steps.TakeWhile(other => other.Id != step.Id).Count();
         return new DrStepResult
         {
@@ -243,7 +269,7 @@ internal sealed class RunHistory
             Node = step.Node,
             What = step.What,
             Status = isSkipped ? DrStepStatus.Incomplete : StatusOf(step),
-            Detail = isSkipped ? "the node is fenced. When it is back, follow Get-DrScenario" : line?.Detail,
+            Detail = isSkipped ? reason : line?.Detail,
             Facts = line?.Facts ?? new Dictionary<string, string>(),
             Elapsed = line?.Elapsed,
         };

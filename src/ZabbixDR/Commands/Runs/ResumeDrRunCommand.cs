@@ -31,6 +31,10 @@ namespace ZabbixDR.Commands.Runs;
 /// <para>Shows the steps that remain. Changes nothing.</para>
 /// </example>
 /// <example>
+/// <code>Resume-DrRun 20261122T031500Z-1f3a -SkipBackup</code>
+/// <para>Finishes a recovery whose service is back, and whose final backup keeps failing.</para>
+/// </example>
+/// <example>
 /// <code>
 /// Connect-DrDeployment ./zabbixdr.yaml
 /// Resume-DrRun 20261122T031500Z-1f3a
@@ -65,6 +69,13 @@ public sealed class ResumeDrRunCommand : RunCmdlet
     [Parameter]
     public SwitchParameter AcceptLoss { get; set; }
 
+    /// <summary>
+    /// Ends a point-in-time recovery or a rebuild of the cluster without its final backup. All other steps run, and the
+    /// lock is released. The result and the readiness check backup.due then say that a full backup is still due.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter SkipBackup { get; set; }
+
     /// <inheritdoc/>
     protected override bool TakesOneInput => true;
 
@@ -72,6 +83,7 @@ public sealed class ResumeDrRunCommand : RunCmdlet
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
         var off = await FencedNames.RequireOffAsync(Deployment, Fenced, cancellation);
-        await ResumeRunAsync(new(Id) { Fenced = off, AcceptsLoss = AcceptLoss }, cancellation);
+        await ResumeRunAsync(
+            new(Id) { Fenced = off, AcceptsLoss = AcceptLoss, SkipsBackup = SkipBackup }, cancellation);
     }
 }

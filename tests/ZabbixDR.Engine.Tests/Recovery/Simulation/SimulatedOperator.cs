@@ -86,7 +86,12 @@ internal sealed class SimulatedOperator(SimulatedDeployment world)
         {
             case ["Resume-DrRun", var id, ..]:
                 var accepts = words.Contains("-AcceptLoss");
-                var resume = new ResumeRequest(id) { Fenced = Of("-Fenced"), AcceptsLoss = accepts };
+                var resume = new ResumeRequest(id)
+                {
+                    Fenced = Of("-Fenced"),
+                    AcceptsLoss = accepts,
+                    SkipsBackup = words.Contains("-SkipBackup"),
+                };
                 await RunControl.ResumeAsync(session, resume, s_permit, OnStep(), null, stop);
                 break;
             case ["Stop-DrRun", var id]:

@@ -181,8 +181,8 @@ internal static class SimulatedPlans
             new ConfigurationToKeep("etcd", SimulatedPatroni.Configuration),
             [.. Zabbix(world).Where(server => !off.Contains(server.Node))]);
         var steps = PointInTimePlan.Steps(session, found with { Off = off })
+            .Where(step => step is not TakeFullBackup || world.Repository.BackupError is not null)
             .Where(step => step is not (VerifyTargetReachable
-                or TakeFullBackup
                 or SavePasswords
                 or CarryPasswordsOver
                 or ConfirmExchange

@@ -18,6 +18,9 @@ internal sealed class SimulatedRepository(SimulatedDeployment world)
     /// <summary>The timeline of the newest backup, from which Patroni builds a replica.</summary>
     public int NewestTimeline => _backups is [.., var newest] ? newest.Timeline : 1;
 
+    /// <summary>The exit code and the message with which each backup fails; null if backups work.</summary>
+    public (int Code, string Text)? BackupError { get; set; }
+
     public bool HasBackup => _backups.Count > 0;
 
     public static string Segment(int timeline, int number) =>
@@ -74,6 +77,16 @@ internal sealed class SimulatedRepository(SimulatedDeployment world)
         if (!world.Patroni.Primaries.Contains(node.Name))
         {
             world.Violate($"a backup was started on {node.Name}, which is no primary");
+        }
+
+        if (BackupError is var (code, text))
+        {
+            return
+            [
+                () => node.Files.Write(
+                    $"{folder}/output", $"2026-12-01 00:00:00.000 P00  ERROR: [{code:000}]: {text}\n"),
+                () => node.Files.Write($"{folder}/result", $"result exited {code} 2\n"),
+            ];
         }
 
         var label = $"20261201-00000{_backups.Count}F";

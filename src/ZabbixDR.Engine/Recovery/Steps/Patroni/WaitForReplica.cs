@@ -57,6 +57,9 @@ internal sealed record WaitForReplica : NodeStep
 
     public override IReadOnlyList<string> AcceptedPrimaries() => [Primary];
 
+    // Patroni rebuilds a standby from the newest set, which may be later than the recovery's target.
+    public override bool FailsWithoutBackup(string error) => error == nameof(StandbyStillDiverged);
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var node = Deployment.Nodes.Get(Primary);

@@ -1,11 +1,16 @@
+using System.Globalization;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Config;
+using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Figures;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Prerequisites;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -14,7 +19,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 /// Takes a full backup on the new timeline, as a transient unit. Nothing expires afterwards: a second recovery may need
 /// a set that retention would remove.
 /// </summary>
-internal sealed record TakeFullBackup : UnitStep
+internal sealed record TakeFullBackup : UnitStep, IBackupStep
 {
     /// <summary>The step's id, which is also the name of its unit.</summary>
     public const string Name = "full-backup";
@@ -64,7 +69,19 @@ internal sealed record TakeFullBackup : UnitStep
         new ProgramNeeded(Node!, User, Command[0]),
         new PgBackRestStartNeeded(Node!) { IsOptional = MayFail },
         new PgBackRestStartNeeded(Primary ?? Node!) { IsOptional = MayFail },
+        new BackupLabelNeeded(Node!, Primary ?? Node!, Repository, IsFinal: Primary is not null) { IsOptional = true },
     ];
+
+    public override bool FailsAgain(string error, RunLeftovers found) => error == nameof(BackupLabelRefused);
+
+    public DueBackup? DueAfter(RunHistory history)
+    {
+        var facts = new RunTimes(history);
+        return facts.Fact(PointInTimeFacts.Backup) is null
+            && int.TryParse(facts.Fact(PointInTimeFacts.Timeline), CultureInfo.InvariantCulture, out var timeline)
+            ? new(Run, Repository, timeline)
+            : null;
+    }
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
@@ -133,7 +150,7 @@ internal sealed record TakeFullBackup : UnitStep
                 .ConfigureAwait(false)
             : default;
         return content?.Failures.FirstOrDefault(failure => failure.Kind == DrErrorKind.NotFound)
-            ?? BackupFailed(end, said);
+            ?? (BackupLabel.IsRefusedIn(said) ? BackupLabelRefused(said) : BackupFailed(end, said));
     }
 
     private async Task<string?> FindAsync(CancellationToken cancellation)
@@ -162,6 +179,15 @@ internal sealed record TakeFullBackup : UnitStep
         console.Finish();
         return console;
     }
+
+    /// <error>pgBackRest refuses the full backup of a recovery, because an existing label is in the future.</error>
+    private DrException BackupLabelRefused(string said) => DrException.Of(
+        DrErrorKind.Remote,
+        Node,
+        What,
+        PgBackRestErrors.Printable(said),
+        "A clock is or was wrong, or that backup was taken in a time zone east of UTC. "
+            + "Test-DrReadiness backup.label,node.clock says until when backups fail.");
 
     /// <error>The full backup after the recovery failed.</error>
     private DrException BackupFailed(UnitReading end, string said)
