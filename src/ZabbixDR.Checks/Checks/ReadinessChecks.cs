@@ -19,6 +19,8 @@ public static class ReadinessChecks
         new LockFree(),
         new BackupExists(),
         new RepositoryHostConnections(),
+        new BackupLabels(),
+        new BackupDue(),
         new BackupAge(),
         new FullBackupAge(),
         new BackupPageErrors(),

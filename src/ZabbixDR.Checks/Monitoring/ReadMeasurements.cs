@@ -31,7 +31,9 @@ internal static class ReadMeasurements
     /// <summary>The figures of one repository.</summary>
     internal static RepositoryMeasurement Of(int number, Fact<StanzaContent> content, Fact<RecoveryWindows> windows)
     {
-        var sets = content.Value?.UsableBackupsOf(null).Where(set => set.Repository == number).ToList() ?? [];
+        // A set that is dated in the future would report a fresh backup until then.
+        var sets = (content.Value?.UsableBackupsOf(null) ?? [])
+            .Where(set => set.Repository == number && !ClockSkew.IsInFuture(set.StoppedAt, Clock.Now)).ToList();
         var whyNot = content.Value?.Repositories.Contains(number) is true
             ? "there is no such backup"
             : Reason(content.Unknown, content.Value?.Failures);

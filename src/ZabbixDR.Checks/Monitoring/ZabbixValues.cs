@@ -69,9 +69,11 @@ internal static class ZabbixValues
         figures.OrderByDescending(one => one.Value).FirstOrDefault(new Measured<T>(null, "there is no repository"));
 
     private static SenderValue Age(string key, Measured<DateTimeOffset> time, DateTimeOffset now) =>
-        Seconds(key, new(now - time.Value, time.WhyNot));
+        ClockSkew.IsInFuture(time.Value, now)
+            ? new SenderValue(key, "it is dated in the future: a clock is or was wrong", IsUnknown: true)
+            : Seconds(key, new(now - time.Value, time.WhyNot));
 
-    // The clock of a node may be ahead, and the item takes no negative number.
+    // The clock of a node may be a little ahead, and the item takes no negative number.
     private static SenderValue Seconds(string key, Measured<TimeSpan> span) => span.Value is { } known
         ? new SenderValue(key, Math.Max(0, (long)known.TotalSeconds).ToString(CultureInfo.InvariantCulture))
         : new SenderValue(key, span.WhyNot, IsUnknown: true);

@@ -12,8 +12,8 @@ internal static class DescribeStatus
     {
         var losses = Losses(state);
         var archiver = state.Primary?.Facts.Value?.Archiver;
-        var backup = state.Backups.Value?.UsableBackupsOf(state.Primary?.Facts.Value?.Status.SystemIdentifier)
-            .MaxBy(set => set.StoppedAt);
+        var sets = state.Backups.Value?.UsableBackupsOf(state.Primary?.Facts.Value?.Status.SystemIdentifier) ?? [];
+        var backup = ClockSkew.NewestFirst(sets, set => set.StoppedAt, state.PrimaryTime).FirstOrDefault();
         var order = state.Topology.Nodes.Select(node => node.Name).ToList();
         var isKnown = state.Primary is not null || state.Keys is not null;
 

@@ -62,6 +62,9 @@ public static class JudgeScenario
         LostService.Looping,
         DamagedPages.Evaluate,
         LostBackups.Judge,
+        WrongClock.Evaluate,
+        BlockedBackups.OfLabel,
+        BlockedBackups.StillDue,
         OutsideTopology.Evaluate,
         UnlistedMember.Follows,
         LostCompanion.NotKnown,
@@ -77,6 +80,7 @@ public static class JudgeScenario
         var scenario = FirstOf(s_outages)
             ?? (FirstOf(s_faults) is { } fault ? LostZabbix.NameOutageFirst(now, fault) : Healthy(now));
         scenario = BlockedServices.WithoutBlockedStart(now, scenario);
+        scenario = BlockedBackups.WithoutRefusedBackup(now, scenario);
         return state.Topology.Postgres?.MonitorUser is null || scenario.IsHealthy
             ? scenario
             : scenario with { Note = $"{OnlyObserves} {scenario.Note}".TrimEnd() };
@@ -219,6 +223,8 @@ public static class JudgeScenario
             .. state.Nodes.SelectMany(node => node.Unread).Where(failure => failure.IsUnanswered || !IsObserver(state)),
             .. state.Nodes.Select(node => node.Companions.Unknown),
             state.Readings.Collection.Unknown,
+            state.Readings.BackupHistory.Unknown,
+            state.Readings.DueBackups.Unknown,
             .. state.Leftovers.Failures,
         ];
         if (unread.OfType<DrException>().FirstOrDefault() is { } failure)
@@ -254,7 +260,7 @@ public static class JudgeScenario
             IsHealthy = true,
             Note = OutsideTopology.DescribeAccepted(now.State) + LostZabbix.NoteOnHistory(now.State)
                 + (IsObserver(now.State) ? NotObserved : null)
-                + AdviceOnSites(now.State)
+                + AdviceOnSites(now.State) + WrongClock.NoteOnThisMachine(now.State)
                 + "If data is missing or wrong, Find-PgRecoveryTarget finds the point in time to recover to.",
         };
 

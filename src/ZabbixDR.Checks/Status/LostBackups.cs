@@ -124,8 +124,8 @@ internal static class LostBackups
                 Of("There is no backup of the database", null, NextCommand.FullBackup),
             _ when !content.UsableBackupsOf(facts.Status.SystemIdentifier).Any() =>
                 Of("There is no usable backup: each has damaged pages", null, NextCommand.FullBackup),
-            _ when content.BackupsOf(facts.Status.SystemIdentifier).MaxBy(set => set.StoppedAt) is
-            { HasPageErrors: true } => Of("The newest backup has damaged pages", null, NextCommand.FullBackup),
+            _ when NewestOf(content.BackupsOf(facts.Status.SystemIdentifier)).HasPageErrors is true =>
+                Of("The newest backup has damaged pages", null, NextCommand.FullBackup),
             _ when content.Repositories.Except(content.BackupsOf(null).Select(set => set.Repository)).ToList()
                 is [var empty, ..] =>
                 Of(
@@ -134,6 +134,9 @@ internal static class LostBackups
                     new CmdletCall("Invoke-PgBackRestBackup").On("Full").With("Repository", empty)),
             _ => null,
         };
+
+        PgBackRestBackup NewestOf(IEnumerable<PgBackRestBackup> sets) =>
+            ClockSkew.NewestFirst(sets, set => set.StoppedAt, state.PrimaryTime).First();
 
         ScenarioDraft Of(string title, string? decision, AdvisedCommand next) =>
             now.Scenario(title, "nothing", Loss) with

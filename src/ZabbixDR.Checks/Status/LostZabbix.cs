@@ -41,9 +41,26 @@ internal static class LostZabbix
         };
     }
 
-    /// <summary>Puts an outage of the monitoring at the head of a title.</summary>
-    public static ScenarioDraft NameOutageFirst(Situation now, ScenarioDraft scenario) =>
-        IsOutage(now.State) ? scenario with { Title = $"{Outage}. {scenario.Title}" } : scenario;
+    /// <summary>
+    /// Puts an outage of the monitoring at the head of a title. A standby that reports reaches the database, and only
+    /// waits for the failover delay. A host that is off must then not look like the cause.
+    /// </summary>
+    public static ScenarioDraft NameOutageFirst(Situation now, ScenarioDraft scenario)
+    {
+        if (!IsOutage(now.State))
+        {
+            return scenario;
+        }
+
+        var zabbix = now.State.Zabbix;
+        var isWaiting = !zabbix.Reports.All(ZabbixRules.IsDown) && CrashLoop(now) is null;
+        return !isWaiting ? scenario with { Title = $"{Outage}. {scenario.Title}" } : scenario with
+        {
+            Title = $"{Outage} until a standby Zabbix server takes over. Also: {scenario.Title}",
+            Note = ($"The standby reaches the database, and waits up to {Ages.Text(zabbix.FailoverDelay)}, the "
+                + $"failover delay. {scenario.Note}").TrimEnd(),
+        };
+    }
 
     public static ScenarioDraft? Evaluate(Situation now)
     {
@@ -212,7 +229,7 @@ internal static class LostZabbix
     // A server that has not shut down cleanly leaves its row in ha_node. Until that is older than the failover delay,
     // the next start takes it for a duplicate node and fails (ha_manager.c). So no start is advised until then.
     public static string? StartRefusal(DeploymentState state, string node) =>
-        state.Zabbix.ReportOf(node) is { Status: not ZabbixHaStatus.Stopped } report
+        state.Zabbix.ReportOf(node) is { Status: not ZabbixHaStatus.Stopped, Age.Ticks: >= 0 } report
         && state.Zabbix.FailoverDelay - report.Age is { Ticks: > 0 } left
             ? $"Zabbix refuses a start on {node} for another {Math.Ceiling(left.TotalSeconds):0} s, until its last "
                 + "report is older than the failover delay."
@@ -252,16 +269,21 @@ internal static class LostZabbix
         var (state, node) = (now.State, now.State.Zabbix.NodeOf(active));
         var service = node is null ? null : state.Node(node).Service(NodeRole.ZabbixServer);
         var limit = service?.Error.Value is { IsOfHistory: true } ? s_refused : s_missing;
-        if (state.Readings.Collection.Value?.NewestAge is not { } age || age <= limit || service?.Age <= limit)
+        if (state.Readings.Collection.Value?.NewestAge is not { } age || age <= limit || service?.Age <= limit
+            || WrongClock.Explains(state, node, age, limit))
         {
             return null;
         }
 
+        // A server that runs also logs errors that have nothing to do with its history.
+        var isLogged = service?.Error.Value is { } error && ZabbixServerLog.IsOfDatabase(error);
         return Of(now, $"{Outage}. The active Zabbix server has stored no value for {Ages.Text(age)}") with
         {
             Scenario = FailureScenario.ServerFailure,
             Since = state.At - age,
-            Cause = node is null ? null : Causes.Of(state, node, NodeRole.ZabbixServer),
+            Cause = node is null
+                ? null
+                : Causes.Join(Causes.OfDisk(state, node), isLogged ? Causes.Of(node, service!) : null),
             Decision = "If it has been active for more than a minute, a history syncer may hang on a dead database "
                 + "connection. Close that connection first: a restart of Zabbix would hang too.",
             Next = service is null ? new CmdletCall("Get-ZabbixHaNode") : NextCommand.Log(state, node!, service),

@@ -50,8 +50,11 @@ internal static class ServiceText
 
     public static string Of(ZabbixHaNode server)
     {
+        var age = server.Age < TimeSpan.Zero
+            ? $"last report dated {Ages.Text(-server.Age)} in the future"
+            : $"silent for {Ages.Text(server.Age)}";
         var silence = server.Status is ZabbixHaStatus.Active or ZabbixHaStatus.Standby && ZabbixRules.IsDown(server)
-            ? $", silent for {Ages.Text(server.Age)}"
+            ? $", {age}"
             : "";
         return $"{ToWords($"{server.Status}")}{silence}";
     }

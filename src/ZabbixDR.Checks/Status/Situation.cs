@@ -65,7 +65,7 @@ internal sealed class Situation
     /// About the last moment at which the database took writes: the servers of Zabbix write there every 5 s. If no
     /// database can be read, the last moment at which a member of Patroni saw etcd.
     /// </summary>
-    public DateTimeOffset? LastWrite => LastReport(_ => true) ?? State.Members.Max(member => member.DcsLastSeen);
+    public DateTimeOffset? LastWrite => LastReport(_ => true) ?? State.Servers.Max(DcsLastSeen);
 
     /// <summary>The age of <see cref="LastWrite"/> when its answer came.</summary>
     public TimeSpan? WriteAge => ReportAge(_ => true) ?? State.Servers.Min(DcsAge);
@@ -108,9 +108,12 @@ internal sealed class Situation
             Next = NextCommand.AskAgain,
         };
 
-    /// <summary>How long a server's Patroni had not seen etcd when it answered.</summary>
+    /// <summary>
+    /// How long a server's Patroni had not seen etcd when it answered. A time in the future is from before its clock
+    /// was set back, and must not look recent.
+    /// </summary>
     public TimeSpan? DcsAge(ServerReading server) =>
-        (server.Patroni.At ?? State.At) - State.MemberOf(server)?.DcsLastSeen;
+        ((server.Patroni.At ?? State.At) - DcsLastSeen(server))?.Duration();
 
     /// <summary>What the loss of the primary would cost now.</summary>
     public string LossNow()
@@ -174,11 +177,15 @@ internal sealed class Situation
         return $"etcd: {quorum}, {members.Count} of {etcd.Voters ?? all.Count} members{names}{second}";
     }
 
+    // By the clock of this machine.
+    private DateTimeOffset? DcsLastSeen(ServerReading server) =>
+        State.MemberOf(server)?.DcsLastSeen - (State.SkewOf(server.Name) ?? TimeSpan.Zero);
+
     private bool IsSilent(ZabbixHaNode server) => Silent.Any(node => node.Name == State.Zabbix.NodeOf(server));
 
     private DateTimeOffset? LastReport(Func<ZabbixHaNode, bool> isMeant) =>
         (State.Zabbix.Source?.HaNodesAt ?? State.At) - ReportAge(isMeant);
 
     private TimeSpan? ReportAge(Func<ZabbixHaNode, bool> isMeant) =>
-        State.Zabbix.Reports.Where(isMeant).Min(server => (TimeSpan?)server.Age);
+        State.Zabbix.Reports.Where(isMeant).Min(State.Zabbix.AgeOf);
 }

@@ -36,6 +36,9 @@ public sealed class DeploymentState
 
     internal DateTimeOffset At => Readings.At;
 
+    /// <summary><see cref="At"/> by the primary's clock, which dates the backups, if its details were read.</summary>
+    internal DateTimeOffset PrimaryTime => At + (Primary?.Facts.Value?.Skew ?? TimeSpan.Zero);
+
     internal IReadOnlyList<NodeReading> Nodes => Part(StateParts.Nodes, Readings.Nodes);
 
     internal IReadOnlyList<ServerReading> Servers => Part(StateParts.ServerRoles, Readings.Servers);
@@ -91,6 +94,11 @@ public sealed class DeploymentState
     /// <summary>A server's member of Patroni; null if no member of the cluster answers.</summary>
     internal PatroniMember? MemberOf(ServerReading server) =>
         Members.FirstOrDefault(member => PatroniReading.IsOf(server.Patroni, member.Name, member.Host));
+
+    /// <summary>How far a node's clock is at least ahead of this machine's; null if it was not read.</summary>
+    internal TimeSpan? SkewOf(string node) =>
+        Readings.Servers.FirstOrDefault(one => one.Name == node)?.Facts.Value?.Skew
+        ?? Readings.Nodes.FirstOrDefault(one => one.Name == node)?.Skew;
 
     /// <summary>A server's name in Patroni.</summary>
     internal string MemberName(ServerReading server) => MemberOf(server)?.Name ?? server.Name;

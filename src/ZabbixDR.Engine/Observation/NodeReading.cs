@@ -55,6 +55,9 @@ internal sealed record NodeReading(DrTopologyNode Node, NodeState State, string?
     /// <summary>The failures of reads whose result then looks like "nothing is wrong", such as an empty list.</summary>
     public IReadOnlyList<DrException> Unread { get; init; } = [];
 
+    /// <summary>How far its clock is ahead. Only <see cref="Diagnosis.ReadDiagnosis"/> reads it.</summary>
+    public TimeSpan? Skew { get; init; }
+
     /// <summary>Its services beside its roles. Only <see cref="Diagnosis.ReadDiagnosis"/> reads them.</summary>
     public Fact<CompanionReading> Companions { get; init; }
 

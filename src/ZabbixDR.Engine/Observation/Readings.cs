@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Repository;
@@ -33,6 +34,12 @@ internal sealed record Readings(DrTopology Topology, DateTimeOffset At)
 
     /// <summary>Whether Zabbix's values arrive. The profile Observe cannot read them.</summary>
     public Fact<ZabbixCollection> Collection { get; init; }
+
+    /// <summary>Only <see cref="ReadDiagnosis"/> reads it.</summary>
+    public Fact<BackupHistory> BackupHistory { get; init; }
+
+    /// <summary>Only <see cref="ReadDiagnosis"/> reads them.</summary>
+    public Fact<DueBackups> DueBackups { get; init; }
 
     /// <summary>The listings of the repositories. They are read only if a foreign timeline is suspected.</summary>
     public Fact<IReadOnlyList<RepositoryContent>> Archives { get; init; }

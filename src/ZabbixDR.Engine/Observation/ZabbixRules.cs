@@ -48,7 +48,18 @@ internal sealed class ZabbixRules(DeploymentState state)
 
     /// <summary>True for a server that was stopped, or does not report any more.</summary>
     public static bool IsDown(ZabbixHaNode server) =>
-        server.Status is ZabbixHaStatus.Stopped or ZabbixHaStatus.Unavailable || server.Age > s_silence;
+        server.Status is ZabbixHaStatus.Stopped or ZabbixHaStatus.Unavailable || server.Age.Duration() > s_silence;
+
+    /// <summary>
+    /// The age of a report; null if it is dated in the future. A standby compares the primary's time with its own, and
+    /// nobody can ask a lost primary for its clock. So the standby's clock and this machine's both count, and the
+    /// smaller age wins: a primary that still writes must not look silent.
+    /// </summary>
+    public TimeSpan? AgeOf(ZabbixHaNode report)
+    {
+        var skew = Source == state.Primary ? null : Source?.Facts.Value?.Skew;
+        return new[] { report.Age, report.Age - skew }.Where(age => age > -s_silence).Min(age => age?.Duration());
+    }
 
     /// <summary>The database server on the host of an address; null if it is not known to be one.</summary>
     public static ServerReading? ServerAt(DeploymentState state, DatabaseAddress at) => state.Servers.FirstOrDefault(
@@ -56,7 +67,7 @@ internal sealed class ZabbixRules(DeploymentState state)
 
     /// <summary>The report of the server on a node; null if none is known to be its own.</summary>
     public ZabbixHaNode? ReportOf(string node) =>
-        Reports.Where(report => NodeOf(report) == node).MinBy(report => report.Age);
+        Reports.Where(report => NodeOf(report) == node).MinBy(report => report.Age.Duration());
 
     /// <summary>The node on which a server runs; null if that is not known.</summary>
     public string? NodeOf(ZabbixHaNode report)

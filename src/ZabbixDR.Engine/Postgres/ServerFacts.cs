@@ -40,6 +40,9 @@ internal sealed record ServerFacts(PostgresStatus Status, PgArchiver Archiver)
         FROM pg_replication_slots ORDER BY 4 DESC, 1
         """;
 
+    /// <summary>How far PostgreSQL's clock is at least ahead of this machine's; negative if it is behind.</summary>
+    public TimeSpan Skew { get; init; }
+
     /// <summary>Whether it receives a WAL stream.</summary>
     public bool IsStreaming { get; init; }
 
@@ -94,9 +97,13 @@ internal sealed record ServerFacts(PostgresStatus Status, PgArchiver Archiver)
 
         async Task<ServerFacts> QueryAsync(PostgresSession session, CancellationToken stop)
         {
-            var facts = new ServerFacts(
-                await PostgresClient.GetStatusAsync(session, stop).ConfigureAwait(false),
-                await PostgresClient.GetArchiverAsync(session, stop).ConfigureAwait(false));
+            var status = await PostgresClient.GetStatusAsync(session, stop).ConfigureAwait(false);
+            var asked = Clock.Now;
+            var archiver = await PostgresClient.GetArchiverAsync(session, stop).ConfigureAwait(false);
+            var facts = new ServerFacts(status, archiver)
+            {
+                Skew = ClockSkew.Of(archiver.ObservedAt, asked, Clock.Now),
+            };
             return (await session.QueryAsync(Tried, Query, facts.With, stop).ConfigureAwait(false))[0] with
             {
                 Senders = await session.QueryAsync(Tried, SendersQuery, Sender, stop).ConfigureAwait(false),

@@ -14,8 +14,8 @@ internal static class ReadinessIds
         "topology.current",
         "repository.shared", "cluster.checksum-failures", "backup.page-errors", "cluster.collation",
         "backup.connections",
-        "stanza.status", "archiver.status", "stanza.wal", "archiver.room", "backup.exists", "backup.full-age",
-        "backup.age", "recovery.window", "schedule.verify",
+        "stanza.status", "archiver.status", "stanza.wal", "archiver.room", "backup.label", "backup.exists",
+        "backup.due", "backup.full-age", "backup.age", "recovery.window", "schedule.verify",
 
         // What the next restart needs.
         "service.programs", "service.configuration", "service.certificates", "cluster.logins", "patroni.connections",

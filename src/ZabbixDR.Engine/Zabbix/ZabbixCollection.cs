@@ -14,9 +14,11 @@ internal sealed record ZabbixCollection(TimeSpan? NewestAge)
 {
     private static readonly string s_query = EmbeddedText.Read("newest-internal-value.sql");
 
+    /// <summary>Reads the age at a time, which is by the clock of the active Zabbix server.</summary>
     /// <exception cref="DrException">Those of <see cref="PostgresClient"/> and of <see cref="OwnerQuery"/>.</exception>
     public static async Task<ZabbixCollection> ReadAsync(
-        PostgresClient postgres, INode primary, PostgresSettings settings, CancellationToken cancellation)
+        PostgresClient postgres, INode primary, PostgresSettings settings, DateTimeOffset now,
+        CancellationToken cancellation)
     {
         ZabbixSchema? schema;
         var session = await postgres.OpenAsync(primary, null, cancellation).ConfigureAwait(false);
@@ -30,12 +32,14 @@ internal sealed record ZabbixCollection(TimeSpan? NewestAge)
             return new ZabbixCollection(NewestAge: null);
         }
 
-        var query = SqlText.Literal(s_query.Replace("@schema", schema.Quoted, StringComparison.Ordinal));
+        var latest = (now + ClockSkew.Tolerance).ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
+        var query = SqlText.Literal(s_query.Replace("@latest", latest, StringComparison.Ordinal)
+            .Replace("@schema", schema.Quoted, StringComparison.Ordinal));
         var variables = $"SELECT {query} AS query, {SqlText.Literal(SqlText.Identifier(owner))} AS owner \\gset\n";
         var lines = await new OwnerQuery(primary, settings, schema)
             .RunAsync("the search for Zabbix's newest value", variables, cancellation).ConfigureAwait(false);
         return new(lines is [.., var last] && long.TryParse(last, CultureInfo.InvariantCulture, out var seconds)
-            ? TimeSpan.FromSeconds(seconds)
+            ? TimeSpan.FromSeconds(Math.Max(0, now.ToUnixTimeSeconds() - seconds))
             : null);
     }
 }

@@ -126,7 +126,10 @@ public static class ZabbixDatabase
         return new ZabbixHaNode
         {
             LastAccess = seen,
-            Age = AgeOf(seen, now),
+
+            // A report from a clock that was ahead must not look fresh until that time has come.
+            Age = seen - now > TimeSpan.FromSeconds(5) ? now - seen : AgeOf(seen, now),
+
             // The exporter reads the columns in their order.
             Name = SafeText.Of(row.Read<string>()),
             Address = SafeText.Of(row.Read<string>()),

@@ -1,8 +1,10 @@
--- The age in seconds of the newest value among some items that a running server measures of itself every minute. They
--- depend on no agent, and have an index. The result is empty if there is no such item, or none has a value here.
-SELECT coalesce((extract(epoch FROM now())::bigint - max(greatest(
-    (SELECT clock FROM @schema.history WHERE itemid = sample.itemid ORDER BY clock DESC LIMIT 1),
-    (SELECT clock FROM @schema.history_uint WHERE itemid = sample.itemid ORDER BY clock DESC LIMIT 1))))::text, '')
+-- The time of the newest value among some items that a running server measures of itself every minute. They depend on
+-- no agent, and have an index. The result is empty if there is no such item, or none has a value here. A clock that was
+-- ahead leaves values in the future. They would hide an outage until then, so they do not count.
+SELECT coalesce(max(greatest(
+    (SELECT clock FROM @schema.history WHERE itemid = sample.itemid AND clock <= @latest ORDER BY clock DESC LIMIT 1),
+    (SELECT clock FROM @schema.history_uint WHERE itemid = sample.itemid AND clock <= @latest
+        ORDER BY clock DESC LIMIT 1)))::text, '')
 FROM (
     SELECT itemid FROM @schema.items item JOIN @schema.hosts host USING (hostid)
         JOIN @schema.item_rtdata rtdata USING (itemid)

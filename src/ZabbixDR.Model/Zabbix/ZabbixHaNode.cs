@@ -22,7 +22,10 @@ public sealed record ZabbixHaNode
     /// <summary>The time of the last report, by the clock of the database.</summary>
     public required DateTimeOffset LastAccess { get; init; }
 
-    /// <summary>The time since the last report, by the same clock. A running node reports every 5 seconds.</summary>
+    /// <summary>
+    /// The time since the last report, by the same clock. A running node reports every 5 seconds. Negative if the
+    /// report is dated in the future.
+    /// </summary>
     public required TimeSpan Age { get; init; }
 
     /// <summary>

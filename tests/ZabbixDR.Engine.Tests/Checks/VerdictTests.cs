@@ -15,4 +15,15 @@ public sealed class VerdictTests
         Assert.Equal("Asking Patroni on pg-siteA failed: there was no answer", check.Finding);
         Assert.Equal("Check that Patroni runs.", check.Remediation);
     }
+
+    [Theory]
+    [InlineData(-1, CheckStatus.Pass, "0 s")]
+    [InlineData(-300, CheckStatus.Fail, "5 h in the future")]
+    public void A_time_in_the_future_fails_unless_a_small_difference_of_clocks_explains_it(
+        int minutes, CheckStatus status, string actual)
+    {
+        var check = Verdict.OfAge(null, "the snapshot", TimeSpan.FromMinutes(minutes), TimeSpan.FromHours(30), "Save.");
+
+        Assert.Equal((status, actual), (check.Status, check.Actual));
+    }
 }

@@ -10,9 +10,6 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
     private const string Remedy = "On the management host, Get-DrSchedule shows whether the job Readiness runs, and "
         + "Install-DrSchedule installs or updates it. Publish-DrReadiness there writes the record now.";
 
-    // A record from the future would stay fresh for too long.
-    private static readonly TimeSpan s_skew = TimeSpan.FromMinutes(5);
-
     // These are about the files and jobs of the management host.
     private static readonly string[] s_ofHost =
     [
@@ -113,7 +110,7 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
             return $"{subject} is {Ages.Text(age)} old, and counts for {Ages.Text(limit)} (readiness.maxRecordAge)";
         }
 
-        if (-age > s_skew)
+        if (ClockSkew.IsInFuture(record.At, now))
         {
             return $"{subject} is dated {Ages.Text(-age)} ahead: the clock is wrong there or here";
         }

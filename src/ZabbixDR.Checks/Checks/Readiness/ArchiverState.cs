@@ -74,7 +74,8 @@ internal sealed class ArchiverState : StateCheck
                 $"the last archived segment, {archiver.LastArchivedWal},",
                 archiver.ObservedAt - archived,
                 limit,
-                remedy) with
+                remedy,
+                "The result changes with the next archived segment.") with
             { Expected = expected }
             : Verdict.Fail(archiver.Node, expected, "never", "no WAL has been archived yet", remedy);
         const string NoTimeout = "archive_timeout is 0: after a quiet time, the archive can be hours behind";

@@ -14,12 +14,12 @@ internal sealed class BackupAge : StateCheck
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
 
-    public override StateParts Parts => StateParts.Backups | StateParts.ServerRoles;
+    public override StateParts Parts => StateParts.Backups | StateParts.ServerDetails;
 
     public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits)
     {
         var sets = Repositories.UsableSets(state);
-        var newest = Repositories.OfNewest(sets, "backup", state.At, limits.BackupAge, "Diff");
+        var newest = Repositories.OfNewest(sets, "backup", state.PrimaryTime, limits.BackupAge, "Diff");
         return Repositories.WithUnread(state, newest, Ages.Limit(limits.BackupAge));
     }
 }

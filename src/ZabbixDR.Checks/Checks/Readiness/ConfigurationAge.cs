@@ -42,6 +42,7 @@ internal sealed class ConfigurationAge : Check<NewestArchive>
         }
 
         var subject = $"the newest archive, {newest.Name},";
-        return Verdict.OfAge(null, subject, age, limit, Remedy) with { Expected = expected };
+        var move = $"Then move that archive out of {newest.Directory}, and run Backup-DrConfiguration.";
+        return Verdict.OfAge(null, subject, age, limit, Remedy, move) with { Expected = expected };
     }
 }

@@ -51,7 +51,7 @@ internal sealed class EtcdSnapshotAge : Check<NewestSnapshot>
         try
         {
             var files = new DirectoryInfo(directory).EnumerateFiles("*.db");
-            return [.. files.OrderByDescending(file => file.LastWriteTimeUtc)];
+            return [.. ClockSkew.NewestFirst(files, file => file.LastWriteTimeUtc, Clock.Now)];
         }
         catch (DirectoryNotFoundException)
         {

@@ -14,12 +14,12 @@ internal sealed class FullBackupAge : StateCheck
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
 
-    public override StateParts Parts => StateParts.Backups | StateParts.ServerRoles;
+    public override StateParts Parts => StateParts.Backups | StateParts.ServerDetails;
 
     public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits)
     {
         var sets = Repositories.UsableSets(state).Where(set => set.Type == PgBackRestBackupType.Full);
-        var newest = Repositories.OfNewest(sets, "full backup", state.At, limits.FullBackupAge, "Full");
+        var newest = Repositories.OfNewest(sets, "full backup", state.PrimaryTime, limits.FullBackupAge, "Full");
         return Repositories.WithUnread(state, newest, Ages.Limit(limits.FullBackupAge));
     }
 }

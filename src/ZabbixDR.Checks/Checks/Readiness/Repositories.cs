@@ -28,12 +28,13 @@ internal static class Repositories
     /// <summary>
     /// Checks the age of the newest of some backup sets. It counts from the end of the backup: later changes are only
     /// in WAL. A repository whose own newest set is too old is a warning: after a loss it may be the only one.
+    /// The sets are dated by the primary's clock, so <paramref name="now"/> must be by that clock too.
     /// </summary>
     /// <returns>Null if there is no set.</returns>
     public static DrCheck? OfNewest(
         IEnumerable<PgBackRestBackup> sets, string kind, DateTimeOffset now, TimeSpan limit, string type)
     {
-        var ofEach = sets.OrderByDescending(backup => backup.StoppedAt)
+        var ofEach = ClockSkew.NewestFirst(sets, backup => backup.StoppedAt, now)
             .DistinctBy(backup => backup.Repository).ToList();
         if (ofEach is not [var newest, ..])
         {
@@ -52,7 +53,8 @@ internal static class Repositories
             $"the newest usable {kind}{place}, {set.Label},",
             now - set.StoppedAt,
             limit,
-            $"Run Invoke-PgBackRestBackup -Type {type}{parameter}, and find out why the schedule did not run.");
+            $"Run Invoke-PgBackRestBackup -Type {type}{parameter}, and find out why the schedule did not run.",
+            $"See backup.label, then run Invoke-PgBackRestBackup -Type Full{parameter}.");
     }
 
     private static DrCheck NoBackup(DeploymentState state, string expected)

@@ -62,10 +62,13 @@ internal sealed class RepositoryCopies : Check<(string Place, Fact<NewestCopies>
             _ when archive is null => Fail(place, "it has no configuration archive", BackUp),
             { Archive.Status: not (DrConfigurationBackupStatus.Complete or DrConfigurationBackupStatus.Partial) } =>
                 Fail(place, archive.Reason!, BackUp),
+            _ when ClockSkew.IsInFuture(archive.CreatedAt, state.At) => InFuture(archive.Path, archiveAge, BackUp),
             _ when archiveAge > limits.ConfigurationAge =>
                 Fail(place, $"its newest archive is {Ages.Text(archiveAge.Value)} old", BackUp),
             { Snapshot: null } when hasSnapshots => Fail(place, "it has no etcd snapshot", Save),
             { Snapshot.Reason: { } damage } => Fail(place, damage, Save),
+            _ when hasSnapshots && ClockSkew.IsInFuture(snapshot?.CreatedAt, state.At) =>
+                InFuture(snapshot!.Path, snapshotAge, Save),
             _ when hasSnapshots && snapshotAge > limits.SnapshotAge =>
                 Fail(place, $"its newest etcd snapshot is {Ages.Text(snapshotAge.Value)} old", Save),
             { Changed: [_, ..] } =>
@@ -75,6 +78,9 @@ internal sealed class RepositoryCopies : Check<(string Place, Fact<NewestCopies>
                 },
             _ => Verdict.Pass(null, Expected, $"{place}: {UnixPath.Name(archive.Path)}"),
         };
+
+        DrCheck InFuture(string path, TimeSpan? age, string remedy) => Verdict.InFuture(
+            null, $"{place}: {UnixPath.Name(path)}", -age!.Value, $"Remove that copy, or wait until then. {remedy}");
     }
 
     private static DrCheck Fail(string place, string finding, string remedy) =>

@@ -49,6 +49,14 @@ internal sealed class RestoreProven : Check<DrillRecords>
             return Verdict.Warn(null, expected, "none", finding, Remedy);
         }
 
+        if (ClockSkew.IsInFuture(last.StartedAt, now))
+        {
+            var (subject, remedy) = last.FailedChecks is null
+                ? ("the last drill", Remedy)
+                : ("a failed drill", $"{Remedy} If it passes, delete /var/lib/zabbixdr/failed-drill-* on {node}.");
+            return Verdict.InFuture(node, subject, last.StartedAt - now, remedy) with { Status = CheckStatus.Warn };
+        }
+
         var age = now - last.StartedAt;
         var actual = $"{Ages.Text(age)} ago: {last.Set} to {last.Target}, in {Ages.Text(last.Elapsed)}";
         if (last.FailedChecks is { } failed)

@@ -75,6 +75,13 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : Check<JobStates>
 
         var runs = jobs.Where(one => one.LastRun is not null && one.LastResult != DrScheduleResult.Skipped);
         var last = runs.MaxBy(one => one.LastRun);
+        if (last is { LastRun: { } ran } && ClockSkew.IsInFuture(ran, now))
+        {
+            var (start, _) = ScheduledHost.ByHand(last);
+            var ahead = Verdict.InFuture(last.Node, "the last run", ran - now, $"Then run {start}.");
+            return [ahead with { Status = CheckStatus.Warn }];
+        }
+
         var actual = last is null
             ? $"first run {jobs.Min(one => one.NextRun):u}"
             : $"{last.LastResult}, {Ages.Text(now - last.LastRun!.Value)} ago";

@@ -94,9 +94,11 @@ internal static class SitesSection
             { Server: { } server } => $"NFS {server}:{repository.Export}",
             _ => repository.Path,
         };
-        var newest = facts.Backups.Where(set => set.Repository == repository.Number).MaxBy(set => set.StoppedAt);
+        var newest = ClockSkew.NewestFirst(facts.Backups, set => set.StoppedAt, facts.At)
+            .FirstOrDefault(set => set.Repository == repository.Number);
         var (kind, text) = newest switch
         {
+            _ when ClockSkew.IsInFuture(newest?.StoppedAt, facts.At) => ("bad", "backup dated in the future"),
             not null => ("plain", $"newest backup {Ages.Text(facts.At - newest.StoppedAt)} ago"),
             _ when facts.RepositoriesUnread.Count > 0 => ("unknown", "backups not known"),
             _ => ("bad", "no backup"),

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Observation.Diagnosis;
@@ -19,17 +20,26 @@ public static class ReadDiagnosis
         var limit = timeLimit > deployment.Limits().Longer ? timeLimit : deployment.Limits().Longer;
         using var deadline = new Deadline(limit, cancellation);
         state = await ReadPageDamage.RunAsync(deployment, state, deadline).ConfigureAwait(false);
+        var clocks = state.Nodes.ToDictionary(one => one.Name, one => ReadClockAsync(deployment, one, deadline));
         var histories = deadline.AskAsync(
             null, "Reading the configuration archives", stop => CompanionReading.ReadHistoriesAsync(deployment, stop));
         var nodes = Task.WhenAll(
             state.Nodes.Select(one => NodeDiagnosis.ReadAsync(deployment, state, one, histories, deadline)));
         var servers = Task.WhenAll(state.Servers.Select(one => ReadServerAsync(deployment, state, one, deadline)));
-        var values = ReadValuesAsync(deployment, state, deadline);
+        var values = ReadValuesAsync(deployment, state, clocks, deadline);
+        var labels = deadline.AskAsync(
+            null, "Listing the backup history", stop => BackupHistory.ReadAsync(deployment, state, stop));
+        var due = deadline.AskAsync(
+            null, "Reading the journals of runs", stop => DueBackups.ReadAsync(deployment, state, stop));
         var runs = RunDiagnosis.ReadAsync(deployment, state, limit, cancellation);
-        await Task.WhenAll(histories, nodes, servers, values, runs).ConfigureAwait(false);
+        await Task.WhenAll(histories, nodes, servers, values, runs, labels, due).ConfigureAwait(false);
+        var withClocks = (await nodes.ConfigureAwait(false))
+            .Select(async node => WithClock(node, await clocks[node.Name].ConfigureAwait(false)));
         var diagnosed = new DeploymentState(state.Readings with
         {
-            Nodes = await nodes.ConfigureAwait(false),
+            Nodes = await Task.WhenAll(withClocks).ConfigureAwait(false),
+            BackupHistory = await labels.ConfigureAwait(false),
+            DueBackups = await due.ConfigureAwait(false),
             Servers = await servers.ConfigureAwait(false),
             Collection = await values.ConfigureAwait(false),
         });
@@ -70,14 +80,36 @@ public static class ReadDiagnosis
         return tried.Value is null ? server.Settings : tried;
     }
 
-    private static Task<Fact<ZabbixCollection>> ReadValuesAsync(
-        DeploymentSession deployment, DeploymentState state, Deadline deadline) =>
-        state is { Primary: { Facts.Value: not null } primary, Zabbix.Active: not null }
-            && state.Topology.Postgres is { MonitorUser: null } settings
-            ? deadline.AskAsync(
-                primary.Name,
-                "Reading Zabbix's newest value",
-                stop => ZabbixCollection.ReadAsync(
-                    deployment.Postgres, deployment.Nodes.Get(primary.Name), settings, stop))
-            : Task.FromResult<Fact<ZabbixCollection>>(default);
+    private static Task<Fact<NodeClock>> ReadClockAsync(
+        DeploymentSession deployment, NodeReading node, Deadline deadline) => node.State == NodeState.Reachable
+        ? deadline.AskAsync(
+            node.Name, "Reading the clock", stop => NodeClock.ReadOnceAsync(deployment.Nodes.Get(node.Name), stop))
+        : Task.FromResult<Fact<NodeClock>>(default);
+
+    private static NodeReading WithClock(NodeReading node, Fact<NodeClock> clock) => node with
+    {
+        Skew = clock.Value?.CertainSkew,
+        Unread = clock.Unknown is { } failure ? [.. node.Unread, failure] : node.Unread,
+    };
+
+    // The values have the time of the Zabbix server's host, so their age is measured by that clock too.
+    private static async Task<Fact<ZabbixCollection>> ReadValuesAsync(
+        DeploymentSession deployment,
+        DeploymentState state,
+        Dictionary<string, Task<Fact<NodeClock>>> clocks,
+        Deadline deadline)
+    {
+        if (state is not { Primary: { Facts.Value: not null } primary, Zabbix.Active: { } active }
+            || state.Topology.Postgres is not { MonitorUser: null } settings)
+        {
+            return default;
+        }
+
+        var clock = state.Zabbix.NodeOf(active) is { } host ? await clocks[host].ConfigureAwait(false) : default;
+        var (node, now) = (deployment.Nodes.Get(primary.Name), Clock.Now + (clock.Value?.CertainSkew ?? default));
+        return await deadline.AskAsync(
+            primary.Name,
+            "Reading Zabbix's newest value",
+            stop => ZabbixCollection.ReadAsync(deployment.Postgres, node, settings, now, stop)).ConfigureAwait(false);
+    }
 }

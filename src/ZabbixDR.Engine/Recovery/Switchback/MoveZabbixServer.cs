@@ -156,10 +156,11 @@ internal sealed record MoveZabbixServer : RunStep
     private bool CanMove(ZabbixHaNode active, IReadOnlyList<ZabbixHaNode> nodes) =>
         HostOf(active) is not null && nodes.Any(IsReady);
 
-    private static bool IsActive(ZabbixHaNode node) => node.Status == ZabbixHaStatus.Active && node.Age <= s_fresh;
+    private static bool IsActive(ZabbixHaNode node) =>
+        node.Status == ZabbixHaStatus.Active && node.Age.Duration() <= s_fresh;
 
     private bool IsReady(ZabbixHaNode node) =>
-        node.Status == ZabbixHaStatus.Standby && node.Age <= s_fresh && IsHere(node);
+        node.Status == ZabbixHaStatus.Standby && node.Age.Duration() <= s_fresh && IsHere(node);
 
     private bool IsHere(ZabbixHaNode node) => HostOf(node)?.Definition.Site == Site;
 

@@ -16,6 +16,7 @@ namespace ZabbixDR.Engine.Recovery.Targets;
 internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch search, PrimaryNode? archiving)
 {
     private const string OtherTimeline = "To recover to another timeline anyway, specify it with -TargetTimeline.";
+    private const string ByPosition = "-TargetXid and -TargetLsn do not depend on a clock.";
     private const string BeforeUpgrade = "they are of another database, as from before a major upgrade of PostgreSQL";
     private readonly IReadOnlyList<PgRecoveryWindow> _followed = Follow(windows, search);
 
@@ -184,6 +185,12 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
 
     private RecoveryVerdict Within()
     {
+        // Only a commit from a wrong clock lets a window reach a time that has not come yet.
+        if (ClockSkew.IsInFuture(search.Target.AsTime, Clock.Now) && _followed.Any(Covers))
+        {
+            return Refused($"it is in the future. {WrongClock(_followed.First(Covers))}", ByPosition);
+        }
+
         if (Within(_followed) is { } archived)
         {
             return RecoveryVerdict.Reached(archived);
@@ -256,9 +263,15 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         var wal = search.Target.AsTime is null
             ? $"the archived WAL has a record at {window.UpperEdgeLsn}, which is not earlier"
             : $"the WAL has a commit at {Text(window.UpperEdge)}, which is later";
-        var why = $"{set.Label} had stopped by then, and {wal}";
+        var why = search.Target.AsTime is not null && ClockSkew.IsInFuture(window.UpperEdge, Clock.Now)
+            ? $"{set.Label} had stopped by then. {WrongClock(window)}. If the target is later than the clock's jump, "
+                + $"the recovery stops too early, at that jump. {ByPosition.TrimEnd('.')}"
+            : $"{set.Label} had stopped by then, and {wal}";
         return new RecoveryPath(set, window.Timeline, why, NeedsMoreWal: false);
     }
+
+    private static string WrongClock(PgRecoveryWindow window) =>
+        $"The primary's clock is or was ahead: the last archived commit is dated {Text(window.UpperEdge)}";
 
     private bool HadStopped(PgBackRestBackup set) => search.Target.AsTime is { } time
         ? RecoverySpan.SurelyStopped(set) <= time

@@ -32,7 +32,8 @@ internal static partial class ZabbixServerLog
         // libpq reports each host of DBHost on a line of its own. Other further lines have statements and values.
         var lines = Hint().Replace(NextHost().Replace(log, "; "), " ").Split('\n')
             .Select(line => Statement().Replace(line, ""))
-            .Where(line => Time().IsMatch(line) && !OfMonitoredHost().IsMatch(line)).ToList();
+            .Where(line => Time().IsMatch(line) && !OfMonitoredHost().IsMatch(line) && !OfResolver().IsMatch(line))
+            .ToList();
         var errors = lines[(lines.FindLastIndex(Recovered().IsMatch) + 1)..].FindAll(Error().IsMatch);
 
         // A server that exits on a refusal may start as a standby, or fail as a duplicate node, before the next one.
@@ -57,6 +58,10 @@ internal static partial class ZabbixServerLog
 
     /// <summary>Whether a server that had already reported to the database has ended with this error.</summary>
     public static bool IsCrash(ServiceError? error) => error is not null && Crash().IsMatch(error.Line);
+
+    /// <summary>Whether an error is one of the server's database layer, and so can explain missing values.</summary>
+    public static bool IsOfDatabase(ServiceError error) => error.Refusal is not null
+        || error.Kind == FaultKind.ReadOnly || error.Line.Contains("[Z3", StringComparison.Ordinal);
 
     /// <summary>The addresses that libpq has rejected, because it looks for a server that accepts writes.</summary>
     public static IEnumerable<DatabaseAddress> ReadOnlyAddresses(ServiceError error) =>
@@ -121,6 +126,10 @@ internal static partial class ZabbixServerLog
         @" on host ""| item ""|active checks|agent data|proxy ""|slow query: |error reason for |discovery rule """
         + "|became not supported|[Ff]ailed to execute command|cannot evaluate ")]
     private static partial Regex OfMonitoredHost();
+
+    // Each asynchronous poller logs this at its start, and then works with a default resolver.
+    [GeneratedRegex(@"cannot .*resolv\.conf")]
+    private static partial Regex OfResolver();
 
     [GeneratedRegex(
         "authentication failed|no pg_hba.conf entry|does not match|database upgrade (failed|in HA mode)"

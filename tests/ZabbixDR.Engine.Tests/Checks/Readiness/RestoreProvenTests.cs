@@ -24,6 +24,16 @@ public sealed class RestoreProvenTests
         Assert.Null(new DrillRecords([("b", s_failed)], []).PassedAt(s_database));
     }
 
+    [Fact]
+    public void A_drill_that_is_dated_in_the_future_does_not_pass_and_hides_no_failure()
+    {
+        var future = Drill(-36_500, s_database);
+
+        Assert.Contains("in the future", Evaluate(("a", future)).Finding, StringComparison.Ordinal);
+        Assert.Contains("drill.amcheck", Evaluate(("a", future), ("b", s_failed)).Finding, StringComparison.Ordinal);
+        Assert.Null(new DrillRecords([("a", future)], []).PassedAt(s_database));
+    }
+
     [Theory]
     [InlineData(SampleDeployment.Database, SampleDeployment.A)]
     [InlineData(SampleDeployment.Database, SampleDeployment.B)]

@@ -14,13 +14,18 @@ internal sealed record DrillRecords(
     public static string? DatabaseOf(DeploymentState state) => state.Servers.OrderBy(one => one != state.Primary)
         .FirstOrDefault(one => one.Postgres.Failure is null)?.Postgres.Status!.SystemIdentifier;
 
-    /// <summary>The drill that counts for a database: its newest one, passed or failed.</summary>
+    /// <summary>
+    /// The drill that counts for a database: its newest one, passed or failed. A pass that is dated in the future would
+    /// hide each later failure, so it comes last.
+    /// </summary>
     public (string? Node, ProvenRestore? Drill) Newest(string? database) =>
-        Found.OrderByDescending(one => one.Drill.StartedAt).FirstOrDefault(one => one.Drill.IsOf(database));
+        Found.OrderBy(one => one.Drill.FailedChecks is null && ClockSkew.IsInFuture(one.Drill.StartedAt, Clock.Now))
+            .ThenByDescending(one => one.Drill.StartedAt).FirstOrDefault(one => one.Drill.IsOf(database));
 
     /// <summary>The start of a database's last drill that passed.</summary>
     public DateTimeOffset? PassedAt(string? database) => Found.Select(one => one.Drill)
         .Where(drill => drill.FailedChecks is null && drill.IsOf(database))
+        .Where(drill => !ClockSkew.IsInFuture(drill.StartedAt, Clock.Now))
         .Max(drill => (DateTimeOffset?)drill.StartedAt);
 
     /// <summary>

@@ -150,7 +150,8 @@ internal sealed class CarryHistory(
     {
         var hosts = await ZabbixHosts.ReadAsync(deployment, zabbix, cancellation).ConfigureAwait(false);
         var servers = (await ReadZabbixHaNodes.RunAsync(deployment, cancellation).ConfigureAwait(false)).Nodes;
-        var active = servers.Where(server => server.Status == ZabbixHaStatus.Active).MinBy(server => server.Age)
+        var active = servers.Where(server => server.Status == ZabbixHaStatus.Active)
+            .MinBy(server => server.Age.Duration())
             ?? throw HistoryErrors.ZabbixNotRestarted("it has just stopped");
         var host = hosts.Of(active)
             ?? throw HistoryErrors.ZabbixNotRestarted($"no node of the topology runs it ({active.Address})");

@@ -121,5 +121,5 @@ internal sealed record WaitForZabbix : RunStep
 
     /// <summary>Whether a server runs, by its last report.</summary>
     internal static bool IsRunning(ZabbixHaNode node) =>
-        node.Status is ZabbixHaStatus.Active or ZabbixHaStatus.Standby && node.Age <= s_fresh;
+        node.Status is ZabbixHaStatus.Active or ZabbixHaStatus.Standby && node.Age.Duration() <= s_fresh;
 }

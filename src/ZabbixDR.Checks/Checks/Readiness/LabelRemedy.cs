@@ -1,0 +1,68 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Info;
+
+namespace ZabbixDR.Engine.Checks.Readiness;
+
+/// <summary>The remedy for a backup label in the future, in readiness and in the scenario.</summary>
+internal sealed class LabelRemedy(DeploymentState state, FutureLabel label)
+{
+    private const int MostFiles = 3;
+
+    /// <summary>The cmdlet to run; null if a history file must be removed, or if only waiting helps.</summary>
+    public CmdletCall? Cmdlet => label switch
+    {
+        { BlocksFull: false } =>
+            new CmdletCall("Invoke-PgBackRestBackup").With("Type", "Full").With("Repository", label.Repository),
+        { Set: { } set, IsOfTimeZone: false, HasEarlierSet: true } =>
+            new CmdletCall("Remove-PgBackRestBackup").With("Label", set.Label).With("Repository", label.Repository),
+        _ => null,
+    };
+
+    /// <summary>The removal of the newest history file, once no set has a label in the future.</summary>
+    public (string Node, string User, IReadOnlyList<string> Words)? Removal
+    {
+        get
+        {
+            var (topology, settings) = (state.Topology, state.Topology.PgBackRest!);
+            var host = settings.Repositories.FirstOrDefault(one => one.Number == label.Repository)?.Host;
+            if (label is not { Set: null, HistoryFiles: [.., var newest] }
+                || (host ?? state.Primary?.Name) is not { } name)
+            {
+                return null;
+            }
+
+            var client = new PgBackRestClient(settings, topology.Postgres!.User);
+            var user = client.UserOn(topology.Nodes.First(node => node.Name == name));
+            return (name, user, client.RemoveByHand(label.Repository, newest));
+        }
+    }
+
+    public string Decision => label switch
+    {
+        { BlocksFull: false } => $"Wait until {label.UntilText}, or take a full backup, on which later ones build.",
+        { IsOfTimeZone: true } =>
+            $"Wait until {label.UntilText}, and keep the set: only its label is in local time. ZabbixDR runs "
+            + "pgBackRest in UTC. Give your own pgbackrest commands and cron jobs TZ=UTC too.",
+        { Set: { } set, HasEarlierSet: false } =>
+            $"Keep {set.Label}: the repository has no earlier full backup. Wait until {label.UntilText}. If that is "
+            + "too long, name new storage in the topology file, connect again, and run "
+            + "Install-PgBackRestConfiguration.",
+        { Set: { } set } =>
+            $"Wait until {label.UntilText}, or remove {set.Label} with the sets that build on it. An earlier full "
+            + $"backup stays. Then {Files} must be removed too.",
+        _ => $"Wait until {label.UntilText}, or remove {Files}. No recovery needs the history of a removed set.",
+    };
+
+    /// <summary>The decision with its first command.</summary>
+    public string Text => (Cmdlet, Removal) switch
+    {
+        ({ } cmdlet, _) => $"{Decision} Run {cmdlet}, and check again.",
+        (_, var (node, user, words)) => $"{Decision} Run as {user} on {node}: {ShellQuoting.Quote(words)}",
+        _ => Decision,
+    };
+
+    private string Files =>
+        label.HistoryFiles is [] ? "its manifest in backup.history" : NameList.Of(label.HistoryFiles, MostFiles);
+}

@@ -1,0 +1,125 @@
+using System.Globalization;
+using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Diagnosis;
+using ZabbixDR.Engine.Status;
+using ZabbixDR.Engine.Tests.Checks.Readiness;
+using ZabbixDR.Engine.Tests.Observation;
+using ZabbixDR.Engine.Tests.Recovery.Copy.Drill;
+using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
+
+namespace ZabbixDR.Engine.Tests.Status;
+
+/// <summary>Backups that a wrong clock or a time zone has dated in the future. It is 2026-03-14 02:45 UTC.</summary>
+public sealed class FutureBackupTests
+{
+    private const string Future = "20260314-074500F";
+    private const string History = $"backup/zabbix-cluster/backup.history/2026/{Future}.manifest.gz";
+    private const string Wait = "Test-DrReadiness backup.label";
+
+    [Fact]
+    public void The_advice_removes_the_set_and_then_its_history_file()
+    {
+        var withSet = JudgeScenario.Of(With([Full(-2), Full(5)], History));
+        var withFile = JudgeScenario.Of(With([Full(-2)], History));
+
+        Assert.Equal($"Remove-PgBackRestBackup -Label '{Future}' -Repository 1", withSet.Next);
+        Assert.Contains("2026-03-14 07:45:00Z", withSet.Decision, StringComparison.Ordinal);
+        Assert.Contains(History, withSet.Decision, StringComparison.Ordinal);
+        Assert.EndsWith($"--repo=1 repo-rm {History}", withFile.Next, StringComparison.Ordinal);
+        Assert.True(JudgeScenario.Of(With([Full(-2)])).IsHealthy);
+    }
+
+    [Fact]
+    public void Readiness_fails_for_a_label_that_only_the_history_has()
+    {
+        var state = With([Full(-2)], History);
+
+        var row = Assert.Single(new BackupLabels().Rows(state, state.Readings.BackupHistory));
+
+        Assert.Equal((CheckStatus.Fail, Future), (row.Status, row.Actual));
+        Assert.EndsWith($"repo-rm {History}", row.Remediation, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_only_full_backup_is_kept() =>
+        Assert.Equal(Wait, JudgeScenario.Of(With([Full(5)], History)).Next);
+
+    [Fact]
+    public void A_set_whose_label_is_in_local_time_is_kept_and_counts_as_recent()
+    {
+        var state = With([Full(-100), Full(-1) with { Label = Future }], History);
+
+        var scenario = JudgeScenario.Of(state);
+
+        Assert.Equal(Wait, scenario.Next);
+        Assert.Contains("TZ=UTC", scenario.Decision, StringComparison.Ordinal);
+        Assert.Equal(CheckStatus.Pass, new BackupAge().First(state).Status);
+    }
+
+    [Fact]
+    public void A_differential_backup_from_the_future_blocks_only_until_the_next_full_backup()
+    {
+        var diff = Full(5) with { Label = $"{Full(-2).Label}_20260314-074500D", Type = PgBackRestBackupType.Diff };
+
+        Assert.Equal(
+            "Invoke-PgBackRestBackup -Type Full -Repository 1", JudgeScenario.Of(With([Full(-2), diff])).Next);
+        Assert.True(JudgeScenario.Of(With([Full(-2), diff, Full(0)])).IsHealthy);
+    }
+
+    [Fact]
+    public void Each_repository_has_its_own_labels() => Assert.StartsWith(
+        "Backups into repository 2 fail",
+        JudgeScenario.Of(With([Full(-2), Full(5) with { Repository = 2 }])).Title,
+        StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(new[] { -2, 9000 }, CheckStatus.Pass, "2 h")]
+    [InlineData(new[] { -48, 9000 }, CheckStatus.Fail, "2 d")]
+    [InlineData(new[] { 5 }, CheckStatus.Fail, "5 h in the future")]
+    public void The_age_of_the_newest_backup_ignores_a_set_from_the_future(int[] hours, CheckStatus status, string age)
+    {
+        var row = new BackupAge().First(With([.. hours.Select(Full)]));
+
+        Assert.Equal((status, age), (row.Status, row.Actual));
+    }
+
+    [Theory]
+    [InlineData(5, 4)]
+    [InlineData(-5, -1)]
+    public void No_set_is_blamed_while_the_clocks_differ(int skew, int set)
+    {
+        var state = With([Full(-20), Full(set)])
+            .WithServer(A, one => one with { Facts = new(one.Facts.Value! with { Skew = TimeSpan.FromHours(skew) }) });
+
+        Assert.Equal(CheckStatus.Pass, Assert.Single(new BackupLabels().Rows(state, default)).Status);
+        Assert.Equal("Test-DrReadiness node.clock", JudgeScenario.Of(state).Next);
+    }
+
+    [Theory]
+    [InlineData(-1, false)]
+    [InlineData(0, true)]
+    public void A_skipped_backup_is_due_until_a_full_backup_of_its_timeline_exists(int offset, bool isTaken)
+    {
+        var timeline = With([]).Primary!.Postgres.Status!.Timeline;
+        var due = new DueBackups([new("one", 1, timeline)]);
+        var sets = With([Full(0) with { Timeline = timeline + offset }]);
+        var state = new DeploymentState(sets.Readings with { DueBackups = new(due) });
+
+        Assert.Equal(isTaken ? CheckStatus.Pass : CheckStatus.Fail, new BackupDue().Rows(state, due).Single().Status);
+        Assert.Equal(isTaken, JudgeScenario.Of(state).IsHealthy);
+    }
+
+    private static PgBackRestBackup Full(int hours)
+    {
+        var time = Now.AddHours(hours);
+        return DrillSamples.Set(time.ToString("yyyyMMdd-HHmmss'F'", CultureInfo.InvariantCulture), time);
+    }
+
+    private static DeploymentState With(PgBackRestBackup[] sets, params string[] history) =>
+        new SampleDeployment().Where(all => all with
+        {
+            Backups = new(new(sets, []) { Repositories = [.. sets.Select(set => set.Repository).Distinct()] }),
+            BackupHistory = new(new BackupHistory(new Dictionary<int, IReadOnlyList<string>> { [1] = history })),
+        });
+}
