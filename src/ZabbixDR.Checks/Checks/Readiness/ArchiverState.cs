@@ -75,7 +75,8 @@ internal sealed class ArchiverState : StateCheck
                 archiver.ObservedAt - archived,
                 limit,
                 remedy,
-                "The result changes with the next archived segment.") with
+                "If no further segment is archived then, run Invoke-PatroniSwitchover: after its clock was set back, "
+                    + "PostgreSQL ignores archive_timeout until it restarts.") with
             { Expected = expected }
             : Verdict.Fail(archiver.Node, expected, "never", "no WAL has been archived yet", remedy);
         const string NoTimeout = "archive_timeout is 0: after a quiet time, the archive can be hours behind";

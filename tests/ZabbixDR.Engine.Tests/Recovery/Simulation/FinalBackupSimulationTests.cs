@@ -21,10 +21,10 @@ public sealed class FinalBackupSimulationTests
     {
         var user = new SimulatedOperator(_world);
         _world.ReplaceHosts(_world.Nodes.Where(_ => rebuilds).Select(node => node.Name));
+        _world.Repository.BackupError = s_clockError;
         var plan = rebuilds
             ? ClusterRebuildSimulationTests.Plan(_world, "one")
             : SimulatedPlans.Recovery(_world, "one", SimulatedPlans.PointInTime with { StopFirst = true });
-        _world.Repository.BackupError = s_clockError;
 
         var error = await user.StartAsync(plan);
 
