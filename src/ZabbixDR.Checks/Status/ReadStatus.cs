@@ -46,7 +46,7 @@ public static class ReadStatus
         using var deadline = new Deadline(deployment.Limits().Usual, cancellation);
         var records = await DrillRecords.ReadAsync(deployment, IsReachable, deadline).ConfigureAwait(false);
         var database = DrillRecords.DatabaseOf(state);
-        var newest = records.Newest(database).Drill;
+        var newest = records.Newest(database, state.At).Drill;
         var failedAt = newest?.FailedChecks is null ? null : (DateTimeOffset?)newest.StartedAt;
 
         // The record of a drill is only on the node that ran it. A lost node must not look like a drill that never ran.

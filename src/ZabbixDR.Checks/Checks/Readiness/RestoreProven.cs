@@ -40,7 +40,7 @@ internal sealed class RestoreProven : Check<DrillRecords>
         string? database = null)
     {
         var expected = Ages.Limit(limit);
-        var (node, last) = new DrillRecords(drills, []).Newest(database);
+        var (node, last) = new DrillRecords(drills, []).Newest(database, now);
         if (last is null)
         {
             var finding = drills.Count == 0

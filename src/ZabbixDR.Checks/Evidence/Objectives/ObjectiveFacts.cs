@@ -45,7 +45,7 @@ internal sealed record ObjectiveFacts
         {
             State = await state.ConfigureAwait(false),
             Standbys = await standbys.ConfigureAwait(false),
-            Drill = (await drill.ConfigureAwait(false)).Newest(database).Drill,
+            Drill = (await drill.ConfigureAwait(false)).Newest(database, Clock.Now).Drill,
             Runs = [.. runs.OrderByDescending(run => run.Describe().StartedAt)],
         };
     }

@@ -15,7 +15,7 @@ internal static class RunsSection
         var failed = facts.Status.Value?.FailedJobs.Where(job => job.Job == DrScheduledJob.RestoreDrill) ?? [];
         var records = new DrillRecords(facts.Drills, []);
         var isNone = records.PassedAt(facts.Database) is null && facts.DrillsUnread.Count == 0;
-        var remedy = records.Newest(facts.Database).Drill?.Remedy;
+        var remedy = records.Newest(facts.Database, facts.At).Drill?.Remedy;
         return $"""
             {Html.If(facts.Drills.Count > 0, $"<p>The last passed and the last failed drill of each node.</p>{table}")}
             {Html.If(remedy is not null, $"<p class=\"note bad\"><b>The newest drill failed.</b> {remedy}</p>")}

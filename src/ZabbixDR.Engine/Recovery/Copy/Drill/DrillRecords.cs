@@ -18,8 +18,8 @@ internal sealed record DrillRecords(
     /// The drill that counts for a database: its newest one, passed or failed. A pass that is dated in the future would
     /// hide each later failure, so it comes last.
     /// </summary>
-    public (string? Node, ProvenRestore? Drill) Newest(string? database) =>
-        Found.OrderBy(one => one.Drill.FailedChecks is null && ClockSkew.IsInFuture(one.Drill.StartedAt, Clock.Now))
+    public (string? Node, ProvenRestore? Drill) Newest(string? database, DateTimeOffset now) =>
+        Found.OrderBy(one => one.Drill.FailedChecks is null && ClockSkew.IsInFuture(one.Drill.StartedAt, now))
             .ThenByDescending(one => one.Drill.StartedAt).FirstOrDefault(one => one.Drill.IsOf(database));
 
     /// <summary>The start of a database's last drill that passed.</summary>
@@ -44,7 +44,7 @@ internal sealed record DrillRecords(
 
     /// <summary>Those of some checks that the newest record has as failed.</summary>
     public IReadOnlyList<string> FailedAmong(IEnumerable<string> checks, string database) =>
-        [.. checks.Intersect(Newest(database).Drill?.FailedChecks ?? [])];
+        [.. checks.Intersect(Newest(database, Clock.Now).Drill?.FailedChecks ?? [])];
 
     /// <summary>The nodes that can run a drill.</summary>
     public static IEnumerable<INode> NodesOf(DeploymentSession deployment) => deployment.Topology.PgBackRest is null
