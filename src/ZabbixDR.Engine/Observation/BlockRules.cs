@@ -40,11 +40,13 @@ internal sealed class BlockRules(DeploymentState state, IEnumerable<string> fenc
                 : $"nothing that {state.Primary} has. Patroni discards what only {string.Join(", ", followers)} has";
         }
 
-        var isProven = NewestData.Of(state) is { Doubt: null } newest && newest.Server.Name == leader.Node;
-        var others = isProven ? UnreadServers : [.. state.Servers.Select(one => one.Name).Except([leader.Node])];
+        var sources = WalSources.Of(state.Leftovers, state.Keys);
+        var own = NewestData.Among(sources, server => server.Name == leader.Node);
+        var others = own is null ? [.. state.Servers.Select(one => one.Name).Except([leader.Node])] : UnreadServers;
         var overwritten = state.Leftovers.Blocks.Where(block => block.Data is { Kind: LeftDataKind.HalfRestored });
         var names = string.Join(", ", others.Union(overwritten.Select(block => block.Node)));
-        return names.Length == 0 ? null : $"not known: the commits of {names} that {leader.Node} lacks";
+        var reasons = WalFinding.Join(own?.Findings ?? []) is { } found ? $"; {found}" : "";
+        return names.Length == 0 ? own?.Loses : $"not known: the commits of {names} that {leader.Node} lacks{reasons}";
     }
 
     private string? OfEtcd(UnitBlock block)

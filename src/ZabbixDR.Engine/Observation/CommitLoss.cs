@@ -6,7 +6,7 @@ namespace ZabbixDR.Engine.Observation;
 
 /// <summary>
 /// Which confirmed commits are lost if a server takes over. None is lost only if it is a synchronous standby, and if
-/// Zabbix's connections wait for such standbys.
+/// Zabbix's connections wait for such standbys. Once the primary is gone, the server's WAL must confirm that too.
 /// </summary>
 /// <param name="IsPossible">Whether commits can be lost; null if that is not known.</param>
 /// <param name="Why">The reason, as a clause.</param>
@@ -17,6 +17,9 @@ internal sealed record CommitLoss(bool? IsPossible, string Why)
 
     /// <summary>The loss with its reason, as a plan or a scenario shows it.</summary>
     public string Text { get; private init; } = "";
+
+    /// <summary>What shows that the server lacks WAL which its role promises; null if nothing does.</summary>
+    public string? Difference { get; private init; }
 
     /// <summary>Finds the loss.</summary>
     /// <param name="state">The deployment, before or after the loss of its primary.</param>
@@ -32,6 +35,13 @@ internal sealed record CommitLoss(bool? IsPossible, string Why)
         // The commits of a server that Patroni does not compare with the others are lost with the primary.
         left = [.. left.Where(one => one == next || (state.MemberOf(one) is { } its && PromotionRules.IsInRace(its)))];
         var loss = state.Primary is { } primary ? Before(state, primary, next, left) : After(state, next, left);
+
+        // etcd names a host, whatever data it has now: that may be a restored backup, or an old image of its disk.
+        if (state.Primary is null && loss.IsPossible is not true && NewestData.WhyBehind(state, next.Name) is { } why)
+        {
+            loss = new(null, why) { Difference = why };
+        }
+
         var bytes = loss.IsPossible is false ? 0 : Lag(state, next);
         return loss with { Bytes = bytes, Text = loss.Describe(state, next, bytes) };
     }

@@ -3,81 +3,63 @@ using ZabbixDR.Engine.Runs.Leftovers;
 namespace ZabbixDR.Engine.Observation;
 
 /// <summary>
-/// Which of the servers that answer has the newest data, by their own files. A Patroni that starts first and finds no
-/// leader may promote its server, and then rewinds the others.
+/// Which of the servers that answer has the newest data, by the measured end of their WAL. A Patroni that starts first
+/// and finds no leader may promote its server, and then rewinds the others.
 /// </summary>
-/// <param name="Server">The most likely one.</param>
-/// <param name="Doubt">Why that is not proven; null if it is.</param>
-internal sealed record NewestData(ServerData Server, string? Doubt)
+/// <param name="Server">The one that should lead.</param>
+/// <param name="Findings">What speaks against the claim that it has every commit.</param>
+internal sealed record NewestData(ServerData Server, IReadOnlyList<WalFinding> Findings)
 {
+    /// <summary>Why only the operator can choose the server; null if the choice is proven.</summary>
+    public string? Doubt => WalFinding.Join(Findings.Where(one => one.Kind >= WalFindingKind.Unproven));
+
+    /// <summary>Where the sources differ, whether or not the choice is proven; null if they agree.</summary>
+    public string? Difference => WalFinding.Join(Findings.Where(one => one.Kind >= WalFindingKind.Superseded));
+
+    /// <summary>What is lost if the server leads; null only if every source shows that nothing is.</summary>
+    public string? Loses => WalFinding.Join(Findings) is { } reasons ? $"not known: {reasons}" : null;
+
     /// <returns>Null if no server has data that may lead.</returns>
-    public static NewestData? Of(DeploymentState state)
-    {
-        var found = state.Leftovers;
-        var servers = found.Servers
-            .Where(one => found.BlockOn(one.Name, NodeRole.Postgres)?.Data is not { Kind: > LeftDataKind.Moved })
-            .ToLookup(one => HasData(state, one));
-        if (Rank(servers[true], one => HasEveryCommit(state, one)).ToList() is not [var first, .. var others])
-        {
-            return null;
-        }
+    public static NewestData? Of(DeploymentState state) => Among(WalSources.Of(state.Leftovers, state.Keys));
 
-        // A data directory may look empty only because its disk is not mounted.
-        var unseen = servers[false].Where(_ => !HasEveryCommit(state, first))
-            .Select(one => $"{one.Name} shows no data of this database, and may have had newer");
-        var doubts = others.Select(other => Compare(state, first, other)).Concat(unseen);
-        return new(first, doubts.FirstOrDefault(why => why is not null));
+    /// <summary>Chooses among the servers that are eligible, and compares the choice with all sources.</summary>
+    public static NewestData? Among(WalSources sources, Func<ServerData, bool>? isEligible = null)
+    {
+        var servers = sources.Servers.Where(sources.HasData).ToList();
+        var recorded = sources.Keys?.Timeline;
+
+        // The roles only choose between servers that the WAL does not tell apart.
+        var first = servers.Where(one => isEligible?.Invoke(one) is not false)
+            .OrderByDescending(one => one.IsWriter)
+            .ThenByDescending(one => one.Wal is null && !one.IsRestored && sources.HasLedLast(one))
+            .ThenBy(one => (one.KnownEnd?.Timeline ?? 0) < recorded)
+            .ThenByDescending(CoversAll)
+            .ThenByDescending(one => CoversAll(one) ? !one.IsRestored : one.KnownEnd?.Timeline == recorded)
+            .ThenByDescending(one => CoversAll(one) && !one.IsBarred)
+            .ThenByDescending(one => (one.KnownEnd?.Timeline, one.KnownEnd?.Position.Position))
+            .ThenByDescending(sources.HasLedLast).ThenByDescending(one => one.WasPrimary)
+            .ThenBy(one => one.Name, StringComparer.Ordinal).FirstOrDefault();
+        return first is null ? null : new(first, sources.Against(first));
+
+        bool CoversAll(ServerData server) =>
+            server.KnownEnd is { } own && servers.All(other => other.KnownEnd is not { } end || own.Covers(end));
     }
 
-    /// <summary>The newest first. No standby has more of a timeline than the primary that wrote it.</summary>
-    public static IEnumerable<ServerData> Rank(
-        IEnumerable<ServerData> servers, Func<ServerData, bool>? hasEveryCommit = null) => servers
-        .OrderByDescending(one => one.IsWriter).ThenByDescending(one => one.Timeline).ThenByDescending(WasPrimary)
-        .ThenByDescending(one => hasEveryCommit?.Invoke(one)).ThenByDescending(Position);
+    /// <summary>What shows that a server lacks commits; null if nothing does, or if the WAL was not read.</summary>
+    public static string? WhyBehind(DeploymentState state, string server) =>
+        !state.Leftovers.Writers.Any() && state.Leftovers.Servers.FirstOrDefault(one => one.Name == server) is { } data
+            ? WalFinding.Join(WalSources.Of(state.Leftovers, state.Keys).Against(data)
+                .Where(one => one.Kind == WalFindingKind.Behind))
+            : null;
 
-    public static string Describe(ServerData server) => server.Control.Value is { } control
-        ? $"{server.Name}: its data is on timeline {server.Timeline} at {Position(server)}, {control.State}"
-        : $"{server.Name}: its control file cannot be read";
-
-    private static string? Compare(DeploymentState state, ServerData first, ServerData other)
+    public static string Describe(ServerData server)
     {
-        if (Array.Find([first, other], one => one.Control.Value is null) is { } unread)
+        var state = server.IsRestored ? "a restored backup" : server.Control.Value?.State;
+        return server switch
         {
-            return $"the control file of {unread.Name} cannot be read";
-        }
-
-        if (DatabaseOf(first) != DatabaseOf(other))
-        {
-            return $"{first.Name} and {other.Name} have different databases";
-        }
-
-        // Each may have commits that the other lacks, unless Patroni has made one the successor of the other.
-        if (WasPrimary(other) || (other.Timeline < first.Timeline && HasLedLast(state, other)))
-        {
-            return other.Timeline < first.Timeline && HasLedLast(state, first)
-                ? null
-                : $"{first.Name} and {other.Name} have both been the primary";
-        }
-
-        // A standby's control file shows what it has replayed. It may have received much more.
-        return WasPrimary(first) || HasEveryCommit(state, first) || other.Timeline < first.Timeline
-            ? null
-            : $"{other.Name} was a standby too, and the end of its WAL is not known";
+            { Wal: { } end } => $"{server.Name}: its WAL ends at {end}, {state}",
+            { Control.Value: not null } => $"{server.Name}: its WAL reaches at least {server.KnownEnd}, {state}",
+            _ => $"{server.Name}: its control file cannot be read",
+        };
     }
-
-    private static bool HasData(DeploymentState state, ServerData server) =>
-        server is not { Status: null, Control: (null, null) }
-        && (state.Keys?.SystemIdentifier is not { } own || (DatabaseOf(server) ?? own) == own);
-
-    private static bool HasEveryCommit(DeploymentState state, ServerData server) =>
-        HasLedLast(state, server) || (state.Keys?.Sync is { } sync && sync.AgainstPromotion([server.Name]) is null);
-
-    private static bool HasLedLast(DeploymentState state, ServerData server) => string.Equals(
-        state.Keys?.LastLeader ?? state.Keys?.LastPromoted, server.Name, StringComparison.OrdinalIgnoreCase);
-
-    private static bool WasPrimary(ServerData server) => server.Control.Value is { IsOfPrimary: true };
-
-    private static string? DatabaseOf(ServerData server) => server.Control.Value?.SystemIdentifier;
-
-    private static PgLsn Position(ServerData server) => server.Status?.Lsn ?? server.Control.Value?.End.Lsn ?? default;
 }

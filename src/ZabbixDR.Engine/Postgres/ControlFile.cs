@@ -20,19 +20,27 @@ internal sealed record ControlFile(
     /// <summary>The database's system identifier.</summary>
     public string? SystemIdentifier { get; init; }
 
+    /// <summary>The position from which a start replays.</summary>
+    public PgLsn Redo { get; init; }
+
+    /// <summary>Whether the recovery of a base backup has begun, and has not reached the backup's end.</summary>
+    public bool IsInBackupRecovery { get; init; }
+
     /// <summary>Whether it belongs to a primary that was shut down cleanly.</summary>
     public bool IsOfStoppedPrimary => State == WasPrimary;
 
     /// <summary>Whether the server last ran as a primary, however it ended (DBState in pg_control.h).</summary>
     public bool IsOfPrimary => State is WasPrimary or "shutting down" or "in production" or "in crash recovery";
 
-    /// <summary>The end of the WAL that the server has.</summary>
+    /// <summary>The position that the server has reached at least. Its WAL may go further.</summary>
     public (int Timeline, PgLsn Lsn) End
     {
         get
         {
-            var isAhead = MinimumTimeline > Timeline || (MinimumTimeline == Timeline && Minimum > Checkpoint);
-            return isAhead ? (MinimumTimeline, Minimum) : (Timeline, Checkpoint);
+            // pgBackRest sets the checkpoint of a restored backup to 0/DEAD, so that it cannot start without its label.
+            var checkpoint = Checkpoint < Redo ? Redo : Checkpoint;
+            var isAhead = MinimumTimeline > Timeline || (MinimumTimeline == Timeline && Minimum > checkpoint);
+            return isAhead ? (MinimumTimeline, Minimum) : (Timeline, checkpoint);
         }
     }
 
@@ -69,6 +77,7 @@ internal sealed record ControlFile(
         var values = lines.Select(line => line.Split(':', 2)).Where(pair => pair.Length == 2)
             .DistinctBy(pair => pair[0]).ToDictionary(pair => pair[0], pair => pair[1].Trim());
         string Of(string name) => values.GetValueOrDefault(name, "");
+        PgLsn Position(string name) => PgLsn.Parse(values.GetValueOrDefault(name, "0/0"));
         var checkpointTimeline = Of("Latest checkpoint's TimeLineID");
         if (!int.TryParse(checkpointTimeline, NumberStyles.None, CultureInfo.InvariantCulture, out var timeline))
         {
@@ -84,6 +93,9 @@ internal sealed record ControlFile(
             long.Parse(Of("Bytes per WAL segment"), CultureInfo.InvariantCulture))
         {
             SystemIdentifier = values.GetValueOrDefault("Database system identifier"),
+            Redo = Position("Latest checkpoint's REDO location"),
+            IsInBackupRecovery = Position("Backup start location") != default
+                || Position("Backup end location") != default,
         };
     }
 }

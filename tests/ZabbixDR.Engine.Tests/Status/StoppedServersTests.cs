@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Status;
 using ZabbixDR.Engine.Tests.Observation;
+using static ZabbixDR.Engine.Tests.Observation.SampleWal;
 
 namespace ZabbixDR.Engine.Tests.Status;
 
@@ -11,36 +12,55 @@ public sealed class StoppedServersTests
 {
     private const string A = SampleDeployment.A;
     private const string B = SampleDeployment.B;
-    private const string Standby = "shut down in recovery";
 
     [Theory]
-    [InlineData(Standby, 2, 90, "shut down", 2, 100, B)]
-    [InlineData("in production", 2, 50, Standby, 2, 100, A)]
-    [InlineData(Standby, 2, 200, "shut down", 3, 100, B)]
-    public void The_server_with_the_newest_data_is_started_first(
-        string stateA, int timelineA, long endA, string stateB, int timelineB, long endB, string first)
-    {
-        var scenario = Judge(Data(A, stateA, timelineA, endA), Data(B, stateB, timelineB, endB));
+    [InlineData(Standby, 90, "shut down", 100, B)]
+    [InlineData("in production", 50, Standby, 100, B)]
+    [InlineData(Standby, 200, Standby, 100, A)]
+    public void The_server_whose_WAL_ends_last_is_started_first_whatever_its_role_was(
+        string stateA, long commitA, string stateB, long commitB, string first) => AssertLosesNothing(
+        first, Judge(Server(A, commitA, commitA + 40, stateA), Server(B, commitB, commitB + 40, stateB)));
 
-        Assert.Equal($"ssh {first}.example sudo systemctl start patroni", scenario.Next);
-        Assert.Equal(($"nothing: {first} has the newest data", null), (scenario.Loses, scenario.Decision));
+    [Fact]
+    public void A_restored_backup_does_not_count_as_the_last_primary()
+    {
+        var control = new ControlFile("in production", 2, new(0xDEAD), 0, default, 16 << 20) { Redo = new(0xF000028) };
+        var backup = ReadWalEnd.Add(new(B, null, new(control)), ["label"]);
+
+        var scenario = Judge(Server(A, 0xF100000, 0x100000A0), backup);
+
+        AssertLosesNothing(A, scenario);
+        Assert.Contains($"{B}: its WAL ends at 0/F000028 on timeline 2, a restored backup", scenario.Evidence);
     }
 
-    [Theory]
-    [InlineData("shut down", "shut down", 3, "have both been the primary")]
-    [InlineData(Standby, Standby, 2, "the end of its WAL is not known")]
-    public void Without_proof_the_choice_is_a_decision(string stateA, string stateB, int timelineB, string doubt)
-    {
-        var scenario = Judge(Data(A, stateA, 2, 90), Data(B, stateB, timelineB, 100));
+    [Fact]
+    public void A_shutdown_checkpoint_after_the_fork_is_no_loss() =>
+        AssertLosesNothing(B, Judge(Server(A, 60, 900, "shut down"), Server(B, 60, 200, "shut down", fork: 100)));
 
-        Assert.Matches($"^not known: .*{doubt}", scenario.Loses);
+    [Fact]
+    public void Commits_after_the_fork_are_a_decision()
+    {
+        var scenario = Judge(Server(A, 160, 900, "shut down"), Server(B, 120, 200, "shut down", fork: 100));
+
+        Assert.StartsWith($"not known: {A} has WAL after 0/64 up to 0/384 on timeline 2 that {B}", scenario.Loses);
+        Assert.StartsWith("Choose the server", scenario.Decision, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_server_that_cannot_be_measured_is_a_decision()
+    {
+        var unmeasured = ReadWalEnd.Add(Server(A, 0, 0) with { Wal = null }, ["no-program"]);
+
+        var scenario = Judge(unmeasured, Server(B, 60, 100));
+
+        Assert.EndsWith($"the WAL of {A} is not known (pg_waldump is not installed)", scenario.Loses);
         Assert.StartsWith("Choose the server", scenario.Decision, StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_server_that_is_off_may_have_newer_data()
     {
-        var scenario = Judge(Data(B, Standby, 2, 100));
+        var scenario = Judge(Server(B, 60, 100));
 
         Assert.Equal($"not known: {A} may have newer data", scenario.Loses);
         Assert.StartsWith($"Switch {A} on again", scenario.Decision, StringComparison.Ordinal);
@@ -49,11 +69,14 @@ public sealed class StoppedServersTests
     [Fact]
     public void A_data_directory_that_looks_empty_may_have_had_newer_data() => Assert.StartsWith(
         $"not known: {A} shows no data",
-        Judge(new(A, null, default), Data(B, Standby, 2, 100)).Loses,
+        Judge(new(A, null, default), Server(B, 60, 100)).Loses,
         StringComparison.Ordinal);
 
-    private static ServerData Data(string name, string state, int timeline, long end) =>
-        new(name, null, new(new ControlFile(state, timeline, new PgLsn(end), 0, default, 16 << 20)));
+    private static void AssertLosesNothing(string first, DrScenario scenario)
+    {
+        Assert.Equal($"ssh {first}.example sudo systemctl start patroni", scenario.Next);
+        Assert.Equal(($"nothing: {first} has the newest data", null), (scenario.Loses, scenario.Decision));
+    }
 
     private static DrScenario Judge(params ServerData[] servers)
     {

@@ -18,6 +18,8 @@ internal static class RunDiagnosis
             return new RunLeftovers { Failures = [late!] };
         }
 
+        found = await ReadArchiveEnd.AddAsync(deployment, found, state.Backups, limit, cancellation)
+            .ConfigureAwait(false);
         var (tried, _) = await deadline
             .AskAsync(null, "Planning the way on", stop => ReadLeftovers.AddTrialAsync(deployment, found, stop))
             .ConfigureAwait(false);
@@ -31,7 +33,7 @@ internal static class RunDiagnosis
             read = hasAny ? await ReadLeftovers.AddRunsAsync(deployment, read, stop).ConfigureAwait(false) : read;
             read = state.Etcd.HasQuorum is false ? read.WithoutQuorum() : read;
             return hasAny || state.Primary is null
-                ? await ReadLeftovers.AddServersAsync(deployment, read, stop).ConfigureAwait(false)
+                ? await ReadServerData.AddAsync(deployment, read, 2 * limit, stop).ConfigureAwait(false)
                 : read;
         }
     }

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
@@ -16,12 +17,13 @@ namespace ZabbixDR.Engine.Recovery.PointInTime;
 internal static class InPlaceUndoPlan
 {
     /// <exception cref="DrException"><c>OldDataOverwritten</c>: there is no standby.</exception>
-    public static PlanDraft Draft(DeploymentSession deployment, RunHistory undone, RunLeftovers found, string run)
+    public static PlanDraft Draft(
+        DeploymentSession deployment, RunHistory undone, RunLeftovers found, string run, DcsKeys? keys = null)
     {
         var restore = undone.Plan.Step<RestoreBackupSet>();
         var target = deployment.Nodes.Get(restore.Node!);
         var isOverwritten = undone.HasBegun(restore);
-        var leader = UndoLeader.Choose(undone, found) ?? throw OldDataOverwritten(undone);
+        var leader = UndoLeader.Choose(undone, found, keys) ?? throw OldDataOverwritten(undone);
         DrPlanStep[] steps =
         [
             .. VerifyMembersFenced.BeforeUndo(deployment, undone, found),

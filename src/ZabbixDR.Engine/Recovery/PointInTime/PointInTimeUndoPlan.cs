@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Files;
@@ -33,12 +34,15 @@ internal static class PointInTimeUndoPlan
         string run,
         CancellationToken cancellation)
     {
+        var keys = found.Writers.Any() ? null : await ReadKeysAsync(deployment, cancellation).ConfigureAwait(false);
+        found = await ReadArchiveEnd.AddAsync(deployment, found, cancellation).ConfigureAwait(false);
         if (!undone.Plan.Steps.OfType<MoveDataAside>().Any())
         {
-            return InPlaceUndoPlan.Draft(deployment, undone, found, run).ToUndoPlan(deployment, run, undone.Plan);
+            return InPlaceUndoPlan.Draft(deployment, undone, found, run, keys).ToUndoPlan(deployment, run, undone.Plan);
         }
 
-        var facts = await ReadFactsAsync(deployment, undone, found, cancellation).ConfigureAwait(false);
+        var facts = await ReadFactsAsync(deployment, undone, found, keys, cancellation).ConfigureAwait(false);
+        facts = facts with { Keys = keys };
         return Draft(deployment, facts, undone, found, run).ToUndoPlan(deployment, run, undone.Plan);
     }
 
@@ -58,7 +62,7 @@ internal static class PointInTimeUndoPlan
             throw WayBackClosed(undone.Plan, target, facts.Timeline, facts.Newer);
         }
 
-        var leader = UndoLeader.Choose(undone, found) ?? throw InPlaceUndoPlan.OldDataOverwritten(undone);
+        var leader = UndoLeader.Choose(undone, found, facts.Keys) ?? throw InPlaceUndoPlan.OldDataOverwritten(undone);
         DrPlanStep[] steps =
         [
             .. VerifyMembersFenced.BeforeUndo(deployment, undone, found),
@@ -154,8 +158,16 @@ internal static class PointInTimeUndoPlan
             UnfenceUnit.Plan(deployment.Nodes.Get(fence.Node!), fence.Unit, "Its data is that from before the run.");
     }
 
+    private static async Task<DcsKeys?> ReadKeysAsync(DeploymentSession deployment, CancellationToken cancellation) =>
+        (await ReadDeployment.PartsAsync(deployment, StateParts.Etcd, deployment.Limits().Usual, cancellation)
+            .ConfigureAwait(false)).Keys;
+
     private static async Task<UndoFacts> ReadFactsAsync(
-        DeploymentSession deployment, RunHistory undone, RunLeftovers found, CancellationToken cancellation)
+        DeploymentSession deployment,
+        RunHistory undone,
+        RunLeftovers found,
+        DcsKeys? keys,
+        CancellationToken cancellation)
     {
         var move = undone.Plan.Step<MoveDataAside>();
         var target = deployment.Nodes.Get(move.Node!);
@@ -168,7 +180,7 @@ internal static class PointInTimeUndoPlan
         }
 
         // The old data starts as a standby, which looks for the newest timeline in the archive.
-        var leader = UndoLeader.Choose(undone, found)?.Name;
+        var leader = UndoLeader.Choose(undone, found, keys)?.Name;
         var control = found.Servers.FirstOrDefault(server => server.Name == leader)?.Control.Value;
 
         // A dead repository must not block the undo, so the question names it.

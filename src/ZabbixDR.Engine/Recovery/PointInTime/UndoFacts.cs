@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Files;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime;
@@ -11,4 +12,7 @@ internal sealed record UndoFacts(OldData Old, int Timeline, IReadOnlyList<NewerT
 {
     /// <summary>Why a repository did not answer; null if all did.</summary>
     public string? Unread { get; init; }
+
+    /// <summary>Patroni's keys in etcd; null if they were not read.</summary>
+    public DcsKeys? Keys { get; init; }
 }

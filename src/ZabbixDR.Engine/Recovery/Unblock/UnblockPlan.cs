@@ -41,7 +41,9 @@ public static class UnblockPlan
         var finding = ReadLeftovers.AllAsync(deployment, [], cancellation);
         await Task.WhenAll(fencing, reading, finding).ConfigureAwait(false);
         var readings = (await reading.ConfigureAwait(false)).Readings;
-        var state = new DeploymentState(readings with { Leftovers = await finding.ConfigureAwait(false) });
+        var found = await ReadArchiveEnd.AddAsync(deployment, await finding.ConfigureAwait(false), cancellation)
+            .ConfigureAwait(false);
+        var state = new DeploymentState(readings with { Leftovers = found });
         return Draft(deployment, state, await fencing.ConfigureAwait(false), request, run)
             .ToPlan(deployment, run, request);
     }

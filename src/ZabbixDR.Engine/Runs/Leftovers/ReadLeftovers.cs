@@ -1,13 +1,9 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Plans;
-using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Runs.Leftovers;
@@ -22,7 +18,8 @@ internal static class ReadLeftovers
         var nodes = deployment.Nodes.All.ExceptBy(fenced, node => node.Name).ToList();
         var found = await LocksAndBlocksAsync(deployment, nodes, cancellation).ConfigureAwait(false);
         found = await AddRunsAsync(deployment, found, cancellation).ConfigureAwait(false);
-        return await AddServersAsync(deployment, found, cancellation).ConfigureAwait(false);
+        return await ReadServerData.AddAsync(deployment, found, deployment.Limits().Longer, cancellation)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Asks some nodes. The others count as silent.</summary>
@@ -76,41 +73,6 @@ internal static class ReadLeftovers
             .Where(deployment.Journals.IsHeld);
         found = found with { Runs = runs, Working = [.. working], Failures = [.. found.Failures, .. failures] };
         return found with { Blocks = [.. found.Blocks.Select(block => block with { Data = found.DataBehind(block) })] };
-    }
-
-    public static async Task<RunLeftovers> AddServersAsync(
-        DeploymentSession deployment, RunLeftovers found, CancellationToken cancellation)
-    {
-        var nodes = deployment.Topology.Postgres is null ? [] : deployment.Nodes.With(NodeRole.Postgres);
-        var reading = nodes.ExceptBy(found.Silent, node => node.Name).Select(ReadAsync);
-        return found with { Servers = await Task.WhenAll(reading).ConfigureAwait(false) };
-
-        async Task<ServerData> ReadAsync(INode node)
-        {
-            var server = DrException.TryAsync(() => deployment.Postgres.GetStatusAsync(node, cancellation));
-            var unit = DrException.TryAsync(() => UnitReport.ReadAsync(node, found.PatroniUnit, cancellation));
-            var control = DrException.TryAsync(() => ReadControlAsync(node));
-            await Task.WhenAll(server, unit, control).ConfigureAwait(false);
-            var (file, unread) = await control.ConfigureAwait(false);
-            return new ServerData(node.Name, (await server.ConfigureAwait(false)).Value, new(file, unread))
-            {
-                Patroni = (await unit.ConfigureAwait(false)).Value,
-            };
-        }
-
-        // The move is in the journal before it happens, and an undo may have reversed it.
-        async Task<ControlFile?> ReadControlAsync(INode node)
-        {
-            var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-            var (paths, user) = (new NodePaths(deployment.Topology, platform), deployment.Topology.Postgres!.User);
-            var left = found.BlockOn(node.Name, NodeRole.Postgres)?.Data;
-            var data = left is { Kind: LeftDataKind.Moved, Path: { } aside }
-                && await NodeFiles.StatAsync(node, aside, cancellation).ConfigureAwait(false) is not null
-                    ? aside
-                    : paths.PostgresDataDirectory!;
-            return await ControlFile.ReadAsync(node, paths.PostgresBinDirectory!, data, user, cancellation)
-                .ConfigureAwait(false);
-        }
     }
 
     /// <summary>For a caller without a reading of etcd. A member with a closed port may be part of a quorum.</summary>

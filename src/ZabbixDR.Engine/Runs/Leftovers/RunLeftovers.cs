@@ -22,6 +22,9 @@ internal sealed record RunLeftovers
 
     public IReadOnlyList<ServerData> Servers { get; init; } = [];
 
+    /// <summary>The end of the WAL archive. It has a failure too if only some repositories were read.</summary>
+    public Fact<WalEnd> Archive { get; init; }
+
     /// <summary>The nodes that do not answer.</summary>
     public IReadOnlyList<string> Silent { get; init; } = [];
 
@@ -49,6 +52,10 @@ internal sealed record RunLeftovers
     /// <summary>The lock to deal with first. That of a run that has ended keeps any other from continuing.</summary>
     public DrLock? Held => Locks.Where(held => held.Run is not null)
         .OrderBy(held => Find(held.Run)?.Status is DrRunStatus.Failed or DrRunStatus.Unfinished).FirstOrDefault();
+
+    /// <summary>The start for a caller that reads only the servers. The units are named alike everywhere.</summary>
+    public static RunLeftovers Unread(DrTopology topology) =>
+        new() { Topology = topology, PatroniUnit = new NodePaths(topology, PlatformLayout.Debian).PatroniUnit };
 
     public RunHistory? Find(string? run) => Runs.FirstOrDefault(history => history.Plan.Id == run);
 

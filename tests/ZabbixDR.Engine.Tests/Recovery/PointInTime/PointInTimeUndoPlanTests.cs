@@ -5,7 +5,9 @@ using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Tests.Observation;
 using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
 using static ZabbixDR.Engine.Tests.Recovery.SamplePlanning;
 
@@ -69,6 +71,32 @@ public sealed class PointInTimeUndoPlanTests
     [Fact]
     public void In_place_overwritten_data_without_a_standby_is_refused() =>
         Assert.Equal("OldDataOverwritten", Refusal(() => UndoInPlace<RestoreBackupSet>(Healthy.Without(B), off: B)));
+
+    [Theory]
+    [InlineData(200, false, "pg-third", null)]
+    [InlineData(100, true, B, null)]
+    [InlineData(200, true, B, "pg-third has newer data, but its tags forbid its promotion (nofailover)")]
+    public void Of_two_standbys_the_newest_one_that_may_be_promoted_takes_over(
+        long thirdCommit, bool isBarred, string leader, string? loses)
+    {
+        var draft = PointInTimePlanTests.Draft(Healthy, s_inPlace);
+        var fence = draft.Steps.OfType<FenceUnit>().First(step => step.Node == B);
+        var check = draft.Steps.OfType<VerifyServersStopped>().Single();
+        var units = new Dictionary<string, string>(check.Units) { ["pg-third"] = fence.Unit };
+        DrPlanStep[] steps =
+        [
+            fence with { Id = "fence-third", Node = "pg-third" },
+            .. draft.Steps.Select(step => step == check ? check with { Units = units } : step),
+        ];
+        var undone = (draft with { Steps = steps }).CrashedAt(step => step is RestoreBackupSet);
+        var third = SampleWal.Server("pg-third", thirdCommit, end: 300) with { IsBarred = isBarred };
+        var found = new RunLeftovers { Servers = [SampleWal.Server(B, 100, end: 140), third] };
+
+        var chosen = UndoLeader.Choose(undone, found, new())!;
+
+        Assert.Equal(leader, chosen.Name);
+        Assert.Equal(loses, chosen.Loses!.Split("; ").Skip(1).LastOrDefault());
+    }
 
     private static PlanDraft Undo<TCrashed>(UndoFacts? facts = null, string leader = A)
     {

@@ -77,6 +77,8 @@ internal static class SimulatedLooks
             ("systemctl", ["show", "--property=User,ExecStart,Environment,EnvironmentFiles", "--", _]) =>
                 new(1, "", "the simulation has no unit files\n"),
             (SimulatedPostgres.Bin + "/pg_controldata", ["-D", var data]) => SimulatedPostgres.Control(node, data),
+            ("sh", ["-c", var script, _, _, var data, ..])
+                when SimulatedScripts.NameOf(script) == SimulatedScripts.WalEnd => SimulatedPostgres.WalEnd(node, data),
             ("sh", ["-c", var script, _, var data])
                 when SimulatedScripts.NameOf(script) == SimulatedScripts.WhoServes => Ok(
                 node.Deployment.Patroni.Serves(node, data) || SimulatedPostgres.OwnServer(node, data) is not null

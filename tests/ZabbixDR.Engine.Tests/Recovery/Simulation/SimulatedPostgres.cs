@@ -1,5 +1,6 @@
 using System.Globalization;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Tests.Observation;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
@@ -181,6 +182,18 @@ internal sealed class SimulatedPostgres(Action<string> violate)
             Bytes per WAL segment:                16777216
 
             """);
+    }
+
+    /// <summary>wal-end.sh. Each row is one commit. A later timeline begins after the rows that it has.</summary>
+    public static CommandResult WalEnd(SimulatedNode node, string data)
+    {
+        var cluster = node.Files.Find(data)!.Cluster!;
+        var last = new PgLsn(0x3000028 + (cluster.Rows.Count * 40));
+        var history = Enumerable.Range(1, cluster.Timeline - 1).Select(timeline => $"history {timeline}\t{last}");
+        string[] lines = cluster.IsRestored
+            ? ["label"]
+            : [$"timeline {cluster.Timeline}", .. history, .. SampleWal.Records(new(last.Position - 40), last)];
+        return SimulatedLooks.Ok(string.Join('\n', lines));
     }
 
     /// <summary>Patroni starts the server of its data directory. In an empty one, it builds a replica.</summary>

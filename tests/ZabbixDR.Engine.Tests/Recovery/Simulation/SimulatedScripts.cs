@@ -45,6 +45,7 @@ internal static class SimulatedScripts
     public const string StartUnit = "unit-start.sh";
     public const string Swap = "SwapMember.Script";
     public const string Take = "take-lock.sh";
+    public const string WalEnd = "wal-end.sh";
     public const string WhoServes = "ServerProcesses.Script";
     public const string WriteFile = "atomic-file.sh";
 

@@ -1,0 +1,27 @@
+namespace ZabbixDR.Engine.Observation;
+
+/// <summary>One reason why a server is not proven to have every commit.</summary>
+/// <param name="Kind">How much it weighs.</param>
+/// <param name="Text">The reason, as a clause.</param>
+internal sealed record WalFinding(WalFindingKind Kind, string Text)
+{
+    /// <summary>Joins the reasons; null if there are none.</summary>
+    public static string? Join(IEnumerable<WalFinding> findings) =>
+        string.Join("; ", findings.Select(one => one.Text)) is { Length: > 0 } text ? text : null;
+}
+
+/// <summary>In rising order of weight.</summary>
+internal enum WalFindingKind
+{
+    /// <summary>A source cannot be read. The others agree on the server.</summary>
+    Unread,
+
+    /// <summary>A source has commits on a timeline that a recorded promotion has left behind.</summary>
+    Superseded,
+
+    /// <summary>Another server cannot be compared with this one, and may have newer data.</summary>
+    Unproven,
+
+    /// <summary>A source shows later WAL, or the server's own files do not show that it reaches the others.</summary>
+    Behind,
+}
