@@ -37,10 +37,11 @@ internal static class LostPrimary
         }
 
         scenario = scenario with { Loses = candidate.Loss.Text, Cause = Causes.OfAll(now.State, NodeRole.Postgres) };
-        return Forgotten(now, scenario) ?? LostQuorum.Alarm(now, scenario)
+        scenario = Forgotten(now, scenario) ?? LostQuorum.Alarm(now, scenario)
             ?? WaitsForArchive(now, candidate, scenario) ?? LeaderDoesNotStart(now, candidate, scenario)
             ?? NeverStarts(now, candidate, scenario) ?? NotStarting(now, candidate, scenario)
             ?? FirstOfAll(now, candidate, scenario) ?? Promotion(now, candidate, scenario);
+        return StoppedServers.WithMeasuredWal(now, candidate, scenario);
     }
 
     /// <summary>What must happen before any command can promote the successor; null if nothing must.</summary>
@@ -184,7 +185,9 @@ internal static class LostPrimary
             {
                 Title = $"{scenario.Title}: PostgreSQL on {leader} does not start",
                 Alone = "Patroni tries to start it, and gives the leader lock up after primary_start_timeout",
-                Loses = now.LossUnlessItStarts(leader),
+                Loses = NewestData.WhyBehind(state, leader.Name) is { } why
+                    ? $"not known: {why}"
+                    : now.LossUnlessItStarts(leader),
                 Note = candidate.Next == leader
                     ? null
                     : $"Or run {NextCommand.Failover(candidate, [])}. It loses {candidate.Loss.Text}.",
@@ -197,7 +200,11 @@ internal static class LostPrimary
     // The server with every commit stays the candidate while it starts. If it never will, another one must lead.
     private static ScenarioDraft? NeverStarts(Situation now, FailoverCandidate candidate, ScenarioDraft scenario)
     {
-        var (state, broken) = (now.State, candidate.Next);
+        var state = now.State;
+
+        // A last primary that lacks a segment has no measured WAL, so another server may be the candidate.
+        var broken = Reachable(now).FirstOrDefault(one => state.MemberName(one) == state.Keys?.LastLeader
+            && StartingServer.WhyNever(state, one) is not null) ?? candidate.Next;
         if (StartingServer.WhyNever(state, broken) is not { } why
             || Causes.RemedyOf(state, broken.Name, NodeRole.Postgres) is not null)
         {

@@ -52,12 +52,13 @@ internal static class LostSite
             Alone = LostQuorum.WhatPatroniDoes(now),
             Loses = candidate.Loss.Text,
         };
-        return LostPrimary.FirstOfAll(now, candidate, scenario) ?? scenario with
+        scenario = LostPrimary.FirstOfAll(now, candidate, scenario) ?? scenario with
         {
             Decision = $"Switch site {lost} on again, or make sure that it stays off: cut its power or its network.",
             Next = NextCommand.Failover(candidate, [.. now.LostSites, .. fenced, .. state.Etcd.UnknownMembers]),
             Note = LostPrimary.NoteOn(candidate),
         };
+        return StoppedServers.WithMeasuredWal(now, candidate, scenario);
     }
 
     private static ScenarioDraft WhileServing(Situation now, ScenarioDraft scenario)

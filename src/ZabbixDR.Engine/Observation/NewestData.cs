@@ -10,11 +10,8 @@ namespace ZabbixDR.Engine.Observation;
 /// <param name="Findings">What speaks against the claim that it has every commit.</param>
 internal sealed record NewestData(ServerData Server, IReadOnlyList<WalFinding> Findings)
 {
-    /// <summary>Why only the operator can choose the server; null if the choice is proven.</summary>
-    public string? Doubt => WalFinding.Join(Findings.Where(one => one.Kind >= WalFindingKind.Unproven));
-
-    /// <summary>Where the sources differ, whether or not the choice is proven; null if they agree.</summary>
-    public string? Difference => WalFinding.Join(Findings.Where(one => one.Kind >= WalFindingKind.Superseded));
+    /// <summary>Why only the operator can choose the server; null if the sources that were read agree.</summary>
+    public string? Doubt => WalFinding.Join(Findings.Where(one => one.Kind != WalFindingKind.Unread));
 
     /// <summary>What is lost if the server leads; null only if every source shows that nothing is.</summary>
     public string? Loses => WalFinding.Join(Findings) is { } reasons ? $"not known: {reasons}" : null;

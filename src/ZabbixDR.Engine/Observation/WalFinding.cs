@@ -1,7 +1,7 @@
 namespace ZabbixDR.Engine.Observation;
 
 /// <summary>One reason why a server is not proven to have every commit.</summary>
-/// <param name="Kind">How much it weighs.</param>
+/// <param name="Kind">Its kind.</param>
 /// <param name="Text">The reason, as a clause.</param>
 internal sealed record WalFinding(WalFindingKind Kind, string Text)
 {
@@ -10,7 +10,6 @@ internal sealed record WalFinding(WalFindingKind Kind, string Text)
         string.Join("; ", findings.Select(one => one.Text)) is { Length: > 0 } text ? text : null;
 }
 
-/// <summary>In rising order of weight.</summary>
 internal enum WalFindingKind
 {
     /// <summary>A source cannot be read. The others agree on the server.</summary>

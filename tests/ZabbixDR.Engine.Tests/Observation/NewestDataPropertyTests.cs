@@ -22,7 +22,7 @@ public sealed class NewestDataPropertyTests
     [Fact]
     public void A_commit_that_the_server_lacks_and_a_source_has_seen_is_named_as_a_difference() => Assert.All(
         Verdicts(isOrdinary: false).Where(one => !one.History.CommitsOf(one.Name).IsSupersetOf(one.History.Witnessed)),
-        one => Assert.True(one.Newest.Difference is not null, $"seed {one.Seed}"));
+        one => Assert.True(one.Newest.Doubt is not null, $"seed {one.Seed}"));
 
     [Fact]
     public void Stops_crashes_and_failovers_without_a_loss_raise_no_doubt() => Assert.All(

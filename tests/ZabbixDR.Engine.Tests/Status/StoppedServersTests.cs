@@ -72,20 +72,77 @@ public sealed class StoppedServersTests
         Judge(new(A, null, default), Server(B, 60, 100)).Loses,
         StringComparison.Ordinal);
 
+    [Fact]
+    public void A_later_leader_position_in_etcd_is_a_decision_that_names_both_positions()
+    {
+        var scenario = Judge(new() { LeaderPosition = 0x500 }, default, Server(A, 60, 0x100), Server(B, 60, 0x100));
+
+        var difference = $"the last leader position in etcd is 0/500, but {A} ends at 0/100 on timeline 2";
+        Assert.Equal($"not known: {difference}", scenario.Loses);
+        Assert.Contains(difference, scenario.Decision, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(Standby, $"ssh {B}.example sudo systemctl start patroni")]
+    [InlineData("in production", $"Restore-PgPointInTime -Latest -Node {B} -Fenced {A}")]
+    public void An_old_image_gets_the_later_WAL_of_the_archive(string state, string next)
+    {
+        var scenario = Judge(new(), new(WalEnd.At(2, new(0x5000028))), Server(B, 60, 0x100, state));
+
+        Assert.Equal(next, scenario.Next);
+        Assert.Contains("the WAL archive has WAL up to 0/5000028", scenario.Decision, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_archive_that_cannot_be_read_is_no_proof_and_no_decision()
+    {
+        var scenario = Judge(new(), new(null, SampleAnswers.Silence), Server(A, 90, 200), Server(B, 60, 100));
+
+        Assert.Equal(("not known: the WAL archive cannot be read", null), (scenario.Loses, scenario.Decision));
+    }
+
+    [Fact]
+    public void A_stopped_synchronous_standby_does_not_vouch_for_a_server_without_data()
+    {
+        var keys = new DcsKeys { Sync = new(A, [B], 0) };
+
+        Assert.StartsWith("not known", Judge(keys, default, new(A, null, default), Server(B, 60, 100)).Loses);
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(4096, false)]
+    public void A_running_synchronous_standby_loses_nothing_only_if_it_reaches_the_last_leader_position(
+        long lack, bool hasAll)
+    {
+        var standby = Server(B, 60, SampleDeployment.Position - lack) with { Patroni = new("active", 42, false) };
+        var state = new SampleDeployment { Off = [A] }.Where(all => all with
+        {
+            Leftovers = new RunLeftovers { Servers = [standby] },
+        });
+
+        var scenario = JudgeScenario.Of(state);
+
+        Assert.Equal(hasAll, scenario.Loses.StartsWith("nothing", StringComparison.Ordinal));
+        Assert.Equal(!hasAll, scenario.Decision?.Contains("position in etcd", StringComparison.Ordinal) is true);
+    }
+
     private static void AssertLosesNothing(string first, DrScenario scenario)
     {
         Assert.Equal($"ssh {first}.example sudo systemctl start patroni", scenario.Next);
         Assert.Equal(($"nothing: {first} has the newest data", null), (scenario.Loses, scenario.Decision));
     }
 
-    private static DrScenario Judge(params ServerData[] servers)
+    private static DrScenario Judge(params ServerData[] servers) => Judge(new DcsKeys(), default, servers);
+
+    private static DrScenario Judge(DcsKeys keys, Fact<WalEnd> archive, params ServerData[] servers)
     {
         string[] stopped = [.. servers.Select(server => server.Name)];
         var sample = new SampleDeployment { Stopped = stopped, Off = [.. new[] { A, B }.Except(stopped)] };
         return JudgeScenario.Of(sample.Where(all => all with
         {
-            Etcd = [.. all.Etcd.Select(member => member with { Keys = new(new DcsKeys()) })],
-            Leftovers = new RunLeftovers { Servers = servers },
+            Etcd = [.. all.Etcd.Select(member => member with { Keys = new(keys) })],
+            Leftovers = new RunLeftovers { Servers = servers, Archive = archive },
         }));
     }
 }

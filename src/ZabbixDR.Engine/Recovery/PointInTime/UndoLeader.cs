@@ -48,7 +48,7 @@ internal sealed record UndoLeader(string Name, string? Loses)
         string?[] reasons =
         [
             gone is null ? null : $"the commits of {gone} that {leader} had not received{after}",
-            newest?.Difference,
+            newest?.Doubt,
             NewestData.Among(sources)?.Server is { IsBarred: true, Name: var barred } && barred != leader
                 ? $"{barred} has newer data, but its tags forbid its promotion (nofailover)"
                 : null,

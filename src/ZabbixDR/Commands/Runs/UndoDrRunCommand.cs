@@ -33,7 +33,8 @@ namespace ZabbixDR.Commands.Runs;
 /// puts the old data back if it was moved, and starts Patroni, first on the former primary, and Zabbix. After -InPlace,
 /// a standby becomes the leader, since it has the old data. Later, no rollback is possible (NothingToGoBackTo).</para>
 /// <para>If the old primary is lost, name it with -Fenced. The standby with the newest data then takes over, without a
-/// restore. A run that a later run or a new primary has overtaken is refused (RunOvertaken).</para>
+/// restore, unless it has the tag nofailover. A run that a later run or a new primary has overtaken is refused
+/// (RunOvertaken).</para>
 /// </remarks>
 /// <example>
 /// <code>Undo-DrRun 20261122T031500Z-1f3a -WhatIf</code>
