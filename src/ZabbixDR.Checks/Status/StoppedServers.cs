@@ -39,17 +39,20 @@ internal static class StoppedServers
             ? null
             : $"Choose the server whose data the cluster keeps: {newest.Doubt}. Copy the data directories of the "
                 + $"others first. The command chooses {server.Name}.";
-        string?[] decisions = [unseen is null ? null : DecideOn(silent), choice, scenario.Decision];
+        var isBlocked = state.Leftovers.BlockOn(server.Name, NodeRole.Postgres) is not null;
+        var needsArchive = !isBlocked && IsOldImageOfPrimary(state, server);
+        string?[] decisions =
+            [unseen is null ? null : DecideOn(silent), choice, needsArchive ? null : scenario.Decision];
         scenario = scenario with
         {
             Decision = string.Join(' ', decisions.OfType<string>()) is { Length: > 0 } all ? all : null,
         };
-        if (state.Leftovers.BlockOn(server.Name, NodeRole.Postgres) is not null)
+        if (isBlocked)
         {
             return scenario with { Next = NextCommand.Unblock(silent).With("Node", server.Name).With("Force") };
         }
 
-        return IsOldImageOfPrimary(state, server) ? RecoverFromArchive(now, server, scenario) : scenario;
+        return needsArchive ? RecoverFromArchive(now, server, scenario) : scenario;
     }
 
     /// <summary>Adds the measured WAL to a scenario that goes by Patroni's rules, with its differences.</summary>
@@ -80,9 +83,9 @@ internal static class StoppedServers
     {
         scenario = scenario with
         {
+            Loses = "what was not archived; the old data is kept",
             Next = NextCommand.RecoverLatest(server.Name, now.Fenced),
-            Note = $"Do not start Patroni on {server.Name}: it would not replay the archive. The command recovers "
-                + "all that was archived, and keeps the old data.",
+            Note = $"Do not start Patroni on {server.Name}: it would not replay the archive. The command does.",
         };
         return StoppedPgBackRest.Before(now.State, scenario) ?? scenario;
     }
