@@ -75,7 +75,8 @@ public sealed class StoppedServersTests
     [Fact]
     public void A_later_leader_position_in_etcd_is_a_decision_that_names_both_positions()
     {
-        var scenario = Judge(new() { LeaderPosition = 0x500 }, default, Server(A, 60, 0x100), Server(B, 60, 0x100));
+        var scenario =
+            JudgeWith(new() { LeaderPosition = 0x500 }, default, Server(A, 60, 0x100), Server(B, 60, 0x100));
 
         var difference = $"the last leader position in etcd is 0/500, but {A} ends at 0/100 on timeline 2";
         Assert.Equal($"not known: {difference}", scenario.Loses);
@@ -87,7 +88,7 @@ public sealed class StoppedServersTests
     [InlineData("in production", $"Restore-PgPointInTime -Latest -Node {B} -Fenced {A}")]
     public void An_old_image_gets_the_later_WAL_of_the_archive(string state, string next)
     {
-        var scenario = Judge(new(), new(WalEnd.At(2, new(0x5000028))), Server(B, 60, 0x100, state));
+        var scenario = JudgeWith(new(), new(WalEnd.At(2, new(0x5000028))), Server(B, 60, 0x100, state));
 
         Assert.Equal(next, scenario.Next);
         Assert.Contains("the WAL archive has WAL up to 0/5000028", scenario.Decision, StringComparison.Ordinal);
@@ -96,7 +97,7 @@ public sealed class StoppedServersTests
     [Fact]
     public void An_archive_that_cannot_be_read_is_no_proof_and_no_decision()
     {
-        var scenario = Judge(new(), new(null, SampleAnswers.Silence), Server(A, 90, 200), Server(B, 60, 100));
+        var scenario = JudgeWith(new(), new(null, SampleAnswers.Silence), Server(A, 90, 200), Server(B, 60, 100));
 
         Assert.Equal(("not known: the WAL archive cannot be read", null), (scenario.Loses, scenario.Decision));
     }
@@ -106,7 +107,7 @@ public sealed class StoppedServersTests
     {
         var keys = new DcsKeys { Sync = new(A, [B], 0) };
 
-        Assert.StartsWith("not known", Judge(keys, default, new(A, null, default), Server(B, 60, 100)).Loses);
+        Assert.StartsWith("not known", JudgeWith(keys, default, new(A, null, default), Server(B, 60, 100)).Loses);
     }
 
     [Theory]
@@ -133,9 +134,10 @@ public sealed class StoppedServersTests
         Assert.Equal(($"nothing: {first} has the newest data", null), (scenario.Loses, scenario.Decision));
     }
 
-    private static DrScenario Judge(params ServerData[] servers) => Judge(new DcsKeys(), default, servers);
+    private static DrScenario Judge(params ServerData[] servers) =>
+        JudgeWith(new DcsKeys(), default, servers);
 
-    private static DrScenario Judge(DcsKeys keys, Fact<WalEnd> archive, params ServerData[] servers)
+    private static DrScenario JudgeWith(DcsKeys keys, Fact<WalEnd> archive, params ServerData[] servers)
     {
         string[] stopped = [.. servers.Select(server => server.Name)];
         var sample = new SampleDeployment { Stopped = stopped, Off = [.. new[] { A, B }.Except(stopped)] };
