@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.Runs.Leftovers;
 
 namespace ZabbixDR.Engine.Observation;
 
@@ -43,6 +44,24 @@ public static class ReadDeployment
             Servers = areRolesAlone ? ReadServerRoles.RunAsync(deployment, parts, cancellation) : null,
         };
         return await ReadAsync(deployment, questions, deployment.Limits().Usual, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>As <see cref="ForChangeAsync"/>. Without a primary, it adds where the WAL ends.</summary>
+    internal static async Task<DeploymentState> WithWalEndsAsync(
+        DeploymentSession deployment, StateParts parts, CancellationToken cancellation)
+    {
+        var state = await ForChangeAsync(deployment, parts, cancellation).ConfigureAwait(false);
+        if (state.Writers.Count > 0)
+        {
+            return state;
+        }
+
+        var away = state.Nodes.Where(node => node.State != NodeState.Reachable).Select(node => node.Name);
+        var found = RunLeftovers.Unread(deployment.Topology) with { Silent = [.. away] };
+        found = await ReadServerData.AddAsync(deployment, found, deployment.Limits().Longer, cancellation)
+            .ConfigureAwait(false);
+        found = await ReadArchiveEnd.AddAsync(deployment, found, cancellation).ConfigureAwait(false);
+        return new DeploymentState(state.Readings with { Leftovers = found });
     }
 
     /// <summary>Reads the backups again with more time if they were late, which a busy node can cause too.</summary>

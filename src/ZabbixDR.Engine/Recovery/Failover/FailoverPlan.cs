@@ -8,7 +8,6 @@ using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs;
-using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Topology;
 
@@ -51,7 +50,7 @@ public static class FailoverPlan
         // All at the same time, since each waits for the nodes that are off.
         string[] known = [.. request.Fenced.Where(name => FencedNodes.IsKnown(deployment.Topology, name))];
         var fencing = FencedNodes.RequireOffAsync(deployment, known, cancellation);
-        var reading = ReadStateAsync(deployment, cancellation);
+        var reading = ReadDeployment.WithWalEndsAsync(deployment, Parts, cancellation);
         var finding = EtcdHost.ReadAllAsync(deployment, run, cancellation);
         await Task.WhenAll(fencing, reading, finding).ConfigureAwait(false);
         var (state, hosts) = (await reading.ConfigureAwait(false), await finding.ConfigureAwait(false));
@@ -67,24 +66,6 @@ public static class FailoverPlan
 
         var draft = Draft(deployment, state, facts, request, run);
         return (draft.ToPlan(deployment, run, request), draft.Warnings);
-    }
-
-    /// <summary>Reads the state. Without a primary, it includes where the WAL of each source ends.</summary>
-    internal static async Task<DeploymentState> ReadStateAsync(
-        DeploymentSession deployment, CancellationToken cancellation)
-    {
-        var state = await ReadDeployment.ForChangeAsync(deployment, Parts, cancellation).ConfigureAwait(false);
-        if (state.Writers.Count > 0)
-        {
-            return state;
-        }
-
-        var away = state.Nodes.Where(node => node.State != NodeState.Reachable).Select(node => node.Name);
-        var found = RunLeftovers.Unread(deployment.Topology) with { Silent = [.. away] };
-        found = await ReadServerData.AddAsync(deployment, found, deployment.Limits().Longer, cancellation)
-            .ConfigureAwait(false);
-        found = await ReadArchiveEnd.AddAsync(deployment, found, cancellation).ConfigureAwait(false);
-        return new DeploymentState(state.Readings with { Leftovers = found });
     }
 
     /// <summary>Refuses a failover that cannot succeed, or lists its steps.</summary>

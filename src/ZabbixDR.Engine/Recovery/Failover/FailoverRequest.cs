@@ -62,7 +62,8 @@ public sealed record FailoverRequest(string To, IReadOnlyCollection<string> Fenc
             return null;
         }
 
-        var state = await FailoverPlan.ReadStateAsync(deployment, cancellation).ConfigureAwait(false);
+        var state = await ReadDeployment.WithWalEndsAsync(deployment, FailoverPlan.Parts, cancellation)
+            .ConfigureAwait(false);
         var left = promote.Servers.Select(state.Server).ToList();
         return CommitLoss.Of(state, left[0], left) is ({ IsPossible: true } or { Difference: not null }) and var loss
             ? new ResumeLoss(loss.Text, ExceedsConsent: promote.HasEveryCommit)
