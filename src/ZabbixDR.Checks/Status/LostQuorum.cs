@@ -60,6 +60,10 @@ internal static class LostQuorum
             Next = kept.Count > 0
                 ? NextCommand.RepairQuorum([.. silent, .. state.Etcd.UnknownMembers])
                 : Found(members),
+            Note = kept.Count > 0
+                ? null
+                : "The new cluster gets its users from the newest snapshot. If Get-EtcdSnapshot lists none, add -Force "
+                    + "to Restore-EtcdSnapshot: it then creates only the users that the topology and Patroni name.",
         };
     }
 

@@ -38,6 +38,7 @@ internal sealed class CellRun(MatrixRun run, FaultCell cell, FaultSteps steps, C
         await steps.CallAsync("mark_logs", AllHosts, cancellation);
         if (cell.Fault == Fault.OtherVersion) await run.CopyOlderProgramsAsync();
         if (cell.Fault == Fault.PortClosed) await run.Lab.Network.AllowRejectingAsync(cancellation);
+        if (cell.NeedsSnapshot) await run.SaveSnapshotAsync();
         if (!FaultSteps.Has(cell, "prepare")) return;
         await steps.RunAsync("prepare", cancellation);
         if (cell.HasRestTls) await run.SetRestTlsAsync(isOn: true);

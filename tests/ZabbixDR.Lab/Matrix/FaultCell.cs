@@ -60,6 +60,8 @@ internal sealed record FaultCell(Service Service, Fault Fault, string Cause)
     /// <summary>Whether Patroni's REST API has TLS during the cell. The topology and the balancers follow.</summary>
     public bool HasRestTls { get; init; }
 
+    public bool NeedsSnapshot { get; init; }
+
     public string Script =>
         Service is Service.Primary or Service.Standby ? "postgres" : $"{Service}".ToLowerInvariant();
 

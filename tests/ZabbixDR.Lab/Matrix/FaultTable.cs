@@ -29,6 +29,7 @@ internal static class FaultTable
     private static FaultCell Wiped => new(Etcd, DataDamaged, "no member has data")
     {
         Name = "data-wiped",
+        NeedsSnapshot = true,
         NeverLatent = "The members stop when their data is removed.",
         Cure = "Restore-EtcdSnapshot",
     };

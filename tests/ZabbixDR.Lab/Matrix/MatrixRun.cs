@@ -85,6 +85,8 @@ internal sealed class MatrixRun(
         return _lost.Except(before).Count();
     }
 
+    public async Task SaveSnapshotAsync() => (await shell.TypeAsync("Save-EtcdSnapshot")).OrThrow();
+
     public async Task CopyOlderProgramsAsync()
     {
         var programs = await Prerequisites.EnsureOlderProgramsAsync(Phases.Silent(), cancellation);

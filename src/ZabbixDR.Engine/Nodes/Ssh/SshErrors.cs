@@ -222,7 +222,7 @@ internal static class SshErrors
         $"Connecting to {target.Title}",
         $"no answer within {target.ConnectTimeout.TotalSeconds:0.#} s",
         "Check that the host is up, that the network does not drop packets, and that the SSH server does not hang.",
-        cause).For(target.Node);
+        cause).For(target.Node).CausedBy(new ErrorCause.NoSshLogin(IsSilent: !target.IsJump));
 
     /// <error>The connection to the node's SSH server failed.</error>
     private static DrException NodeUnreachable(SshTarget target, Exception cause) => DrException.Of(
@@ -239,7 +239,7 @@ internal static class SshErrors
                 "Check the name and this machine's DNS servers, or add the name to its hosts file.",
             _ => "Check that the host is up and that its SSH server runs on that port.",
         },
-        cause).For(target.Node);
+        cause).For(target.Node).CausedBy(new ErrorCause.NoSshLogin(IsSilent: !target.IsJump));
 
     // A DNS server may be lost with its site. .NET then says only "Resource temporarily unavailable" (EAI_AGAIN).
     private static bool IsNameUnresolved(Exception cause) => cause is SocketException
