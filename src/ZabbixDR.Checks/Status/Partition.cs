@@ -75,6 +75,14 @@ internal sealed class Partition(DeploymentState state, ReadinessEvidence evidenc
         var (zabbix, servers) = (state.Zabbix, state.Readings.Zabbix);
         var left = servers.Where(one => isLeft(one.Name)).ToList();
         var primary = database.Primary;
+        if (evidence.LoadBalancers is [_, ..] balancers && !balancers.Any(isLeft)
+            && left.Count > 0 && !left.Exists(zabbix.ConnectsDirectly))
+        {
+            return Outcome.Unknown(
+                $"No known load balancer is left: HAProxy runs only on {string.Join(", ", balancers)}.",
+                "Add a second load balancer. If there is one, add its host to the topology file.");
+        }
+
         var isUntouched = left.Count == servers.Count && primary == Primary && LostSite is null;
         if (servers.Count == 0 || (isUntouched && zabbix.Active is not null))
         {

@@ -10,8 +10,13 @@ namespace ZabbixDR.Engine.Status;
 /// </summary>
 internal sealed class ReadinessEvidence(IReadOnlyList<DrCheck> results)
 {
+    private const string LoadBalancerCheck = "zabbix.load-balancer";
+
     private static readonly string[] s_checks =
-        ["zabbix.database-path", "cluster.logins", "patroni.connections", "etcd.peers", "service.programs"];
+    [
+        "zabbix.database-path", "cluster.logins", "patroni.connections", "etcd.peers", "service.programs",
+        LoadBalancerCheck,
+    ];
 
     public static ReadinessEvidence None { get; } = new([]);
 
@@ -25,7 +30,8 @@ internal sealed class ReadinessEvidence(IReadOnlyList<DrCheck> results)
             scope.Context.KnownState = state;
             await foreach (var result in CheckRun.ResultsAsync(scope, s_checks, cancellation).ConfigureAwait(false))
             {
-                found.Add(result);
+                // It asks every node, and most of them need no load balancer.
+                found.Add(result with { LeavesNoDoubt = result.LeavesNoDoubt || result.Id == LoadBalancerCheck });
             }
         }
 
@@ -37,6 +43,12 @@ internal sealed class ReadinessEvidence(IReadOnlyList<DrCheck> results)
     /// <summary>The outcome of a loss after which a failed check stops the service.</summary>
     public static Outcome Down(string effect, DrCheck failure) =>
         Outcome.Down($"{effect}: {Quote(failure)}.", failure.Remediation!);
+
+    /// <summary>The nodes on which HAProxy runs for the primary.</summary>
+    public IReadOnlyList<string> LoadBalancers =>
+    [
+        .. results.Where(one => one.Verifies?.Kind == CapabilityKind.LoadBalancing).Select(one => one.Node!).Distinct(),
+    ];
 
     /// <summary>The failed check that keeps a node from doing something; null if there is none.</summary>
     public DrCheck? Against(string node, CapabilityKind kind, string? peer = null) => Of(node, kind)

@@ -115,6 +115,11 @@ internal sealed class ZabbixRules(DeploymentState state)
         return ways.MinBy(way => way.Item1 switch { true => 0, null => 1, false => 2 });
     }
 
+    /// <summary>Whether a server's DBHost names PostgreSQL or its pooler, so that it needs no load balancer.</summary>
+    public bool ConnectsDirectly(ZabbixReading server) => (AddressesOf(server) ?? []).Any(
+        at => ServerAt(at) is not null
+            && (at.Port == state.Topology.Postgres!.Port || at.Port == state.Topology.Pooler?.Port));
+
     private IReadOnlyList<DatabaseAddress>? AddressesOf(ZabbixReading server) => server.Settings switch
     {
         { Value: { HaName: not null } settings } => settings.Databases,

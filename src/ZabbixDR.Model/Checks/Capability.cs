@@ -19,4 +19,7 @@ internal enum CapabilityKind
     PatroniRequest,
     Replication,
     Promotion,
+
+    /// <summary>A load balancer on the node leads its clients to the primary.</summary>
+    LoadBalancing,
 }

@@ -28,6 +28,19 @@ public sealed class ReadinessEvidenceTests
     public void A_failed_check_fails_exactly_the_losses_that_depend_on_it(string kind, string trials, string losses) =>
         Assert.Equal(losses, Failing(s_healthy, kind, trials));
 
+    [Theory]
+    [InlineData("etcd-3", CheckStatus.Error)]
+    [InlineData("etcd-2 etcd-3", CheckStatus.Pass)]
+    public void The_loss_of_a_load_balancer_passes_only_if_another_one_is_left(string hosts, CheckStatus status)
+    {
+        var running = hosts.Split(' ')
+            .Select(host => Verdict.Pass(host, "", "") with { Verifies = new(CapabilityKind.LoadBalancing) });
+
+        var losses = PredictSurvival.Of(s_healthy, new([.. running]));
+
+        Assert.Equal(status, losses.Single(one => one.Lost == "etcd-3").Status);
+    }
+
     [Fact]
     public void Failsafe_mode_needs_the_request_to_the_other_Patroni()
     {

@@ -103,6 +103,7 @@ internal sealed class LoadBalancerSessions : Check<IReadOnlyList<NodeAnswer<Load
                 Expected,
                 "absent",
                 $"HAProxy's {name} keeps its sessions to a former primary, so Zabbix may hang after a failover",
-                $"Add {Expected} to its default-server, and reload HAProxy."));
+                $"Add {Expected} to its default-server, and reload HAProxy."))
+            .Select(result => result with { Verifies = new(CapabilityKind.LoadBalancing) });
     }
 }
