@@ -9,8 +9,9 @@ internal static class BlockedBackups
     public static ScenarioDraft? OfLabel(Situation now)
     {
         var state = now.State;
-        if (state.Primary is null
-            || BackupHistory.FutureLabels(state, state.Readings.BackupHistory.Value).FirstOrDefault() is not { } label)
+        var label = BackupHistory.FutureLabels(state, state.Readings.BackupHistory.Value)
+            .FirstOrDefault(one => !new LabelRemedy(state, one).IsMinor);
+        if (state.Primary is null || label is null)
         {
             return null;
         }

@@ -37,9 +37,12 @@ internal static class LostCompanion
         var title = $"{node} runs no known service and has no archive here, so it is not known whether it is empty";
         return node is null ? null : now.Scenario(title, "not known", now.LossNow()) with
         {
-            Decision = $"Check the services on {node}, and that this account can read configuration.directory and "
-                + "configuration.key. If there is no archive yet, make one with Backup-DrConfiguration.",
-            Next = s_listArchives,
+            Decision = now.State.Topology.Configuration is null
+                ? $"Check the services on {node}. Then add the section configuration to the topology file, connect "
+                    + "again, and run Backup-DrConfiguration."
+                : $"Check the services on {node}, and that this account can read configuration.directory and "
+                    + "configuration.key. If there is no archive yet, make one with Backup-DrConfiguration.",
+            Next = now.State.Topology.Configuration is null ? NextCommand.TestNode(node.Name) : s_listArchives,
         };
     }
 
@@ -70,7 +73,7 @@ internal static class LostCompanion
         var scenario = now.Scenario($"{service.Unit} on {node} {what}", "nothing", now.LossNow()) with
         {
             Cause = Causes.Join(Causes.OfDisk(now.State, node.Name), Causes.Of(node.Name, service)),
-            Note = $"If {node} no longer needs it, disable the unit.",
+            Note = $"If {node} no longer needs it, disable the unit, and run {LostServices.Accept([node.Name])}.",
         };
         var remedy = Causes.RemedyOf(service.Error.Value?.Kind, node.Name);
         return LostService.Of(now, node.Name, service, remedy, failure: null, scenario);

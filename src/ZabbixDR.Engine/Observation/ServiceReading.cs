@@ -145,10 +145,13 @@ internal sealed record ServiceReading(NodeRole Role, string Unit, string ActiveS
             SynchronousCommit = fields[3] == "-" ? null : fields[3],
             IsBlocked = fields[6] == "blocked",
         };
+
+        // In a container, /proc/uptime may begin later than systemd's clock. A negative age is then not known.
+        var isNew = Seconds(fields[5]) is { TotalSeconds: > -2 } age && age < s_stable;
         return service with
         {
             IsLooping = fields[4].StartsWith("auto-restart", StringComparison.Ordinal)
-                || (!service.IsStopped && restarts > UsualRestarts && Seconds(fields[5]) < s_stable),
+                || (!service.IsStopped && restarts > UsualRestarts && isNew),
         };
 
         static TimeSpan Seconds(string field) => TimeSpan.FromSeconds(long.Parse(field, CultureInfo.InvariantCulture));

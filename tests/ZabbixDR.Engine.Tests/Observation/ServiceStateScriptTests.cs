@@ -51,6 +51,7 @@ public sealed class ServiceStateScriptTests : IDisposable
     [InlineData("activating", "start", 40, 1, true)]
     [InlineData("active", "running", 40, 1, true)]
     [InlineData("active", "running", 40, 30, false)]
+    [InlineData("active", "running", 40, -9000, false)]
     [InlineData("activating", "start", 1, 1, false)]
     [InlineData("failed", "failed", 5, 1, false)]
     public void A_restart_loop_is_seen_in_each_of_its_phases(

@@ -1,7 +1,6 @@
 using ZabbixDR.Engine.Recovery.Failover;
 using ZabbixDR.Engine.Recovery.PointInTime;
 using ZabbixDR.Engine.Recovery.Site;
-using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Tests.Recovery;

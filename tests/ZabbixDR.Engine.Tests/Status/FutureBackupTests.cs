@@ -46,6 +46,26 @@ public sealed class FutureBackupTests
         Assert.Equal(Wait, JudgeScenario.Of(With([Full(5)], History)).Next);
 
     [Fact]
+    public void A_WAL_gap_between_the_earlier_set_and_the_future_one_keeps_the_future_one()
+    {
+        Assert.False(BackupHistory.HasEarlierSet([Full(-2)], Full(5), Now));
+        Assert.False(BackupHistory.HasEarlierSet([Full(4), Full(5)], Full(5), Now));
+        Assert.True(BackupHistory.HasEarlierSet([Full(-2), Full(5)], Full(5), Now));
+    }
+
+    [Fact]
+    public void The_incremental_backups_of_a_job_in_local_time_are_only_a_warning()
+    {
+        var local = Full(-1) with { Label = $"{Full(-2).Label}_20260314-074500I", Type = PgBackRestBackupType.Incr };
+        var state = With([Full(-2), local]);
+
+        var row = Assert.Single(new BackupLabels().Rows(state, state.Readings.BackupHistory));
+
+        Assert.Equal((CheckStatus.Warn, true), (row.Status, JudgeScenario.Of(state).IsHealthy));
+        Assert.Contains("TZ=UTC", row.Remediation, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_set_whose_label_is_in_local_time_is_kept_and_counts_as_recent()
     {
         var state = With([Full(-100), Full(-1) with { Label = Future }], History);
@@ -120,6 +140,9 @@ public sealed class FutureBackupTests
         new SampleDeployment().Where(all => all with
         {
             Backups = new(new(sets, []) { Repositories = [.. sets.Select(set => set.Repository).Distinct()] }),
-            BackupHistory = new(new BackupHistory(new Dictionary<int, IReadOnlyList<string>> { [1] = history })),
+            BackupHistory = new(new BackupHistory(new Dictionary<int, IReadOnlyList<string>> { [1] = history })
+            {
+                WithEarlierSet = sets.Any(set => BackupHistory.HasEarlierSet(sets, set, Now)) ? [1] : [],
+            }),
         });
 }

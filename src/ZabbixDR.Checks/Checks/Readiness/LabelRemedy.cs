@@ -10,10 +10,17 @@ internal sealed class LabelRemedy(DeploymentState state, FutureLabel label)
 {
     private const int MostFiles = 3;
 
+    /// <summary>
+    /// Whether the user's own jobs write labels in local time, and so keep working. That is only a warning, unless it
+    /// stops ZabbixDR's full backups.
+    /// </summary>
+    public bool IsMinor =>
+        label.IsOfTimeZone && (!label.BlocksFull || state.Topology.Postgres?.MonitorUser is not null);
+
     /// <summary>The cmdlet to run; null if a history file must be removed, or if only waiting helps.</summary>
     public CmdletCall? Cmdlet => label switch
     {
-        { BlocksFull: false } =>
+        { BlocksFull: false, IsOfTimeZone: false } =>
             new CmdletCall("Invoke-PgBackRestBackup").With("Type", "Full").With("Repository", label.Repository),
         { Set: { } set, IsOfTimeZone: false, HasEarlierSet: true } =>
             new CmdletCall("Remove-PgBackRestBackup").With("Label", set.Label).With("Repository", label.Repository),
@@ -41,13 +48,13 @@ internal sealed class LabelRemedy(DeploymentState state, FutureLabel label)
 
     public string Decision => label switch
     {
-        { BlocksFull: false } => $"Wait until {label.UntilText}, or take a full backup, on which later ones build.",
         { IsOfTimeZone: true } =>
             $"Wait until {label.UntilText}, and keep the set: only its label is in local time. ZabbixDR runs "
             + "pgBackRest in UTC. Give your own pgbackrest commands and cron jobs TZ=UTC too.",
+        { BlocksFull: false } => $"Wait until {label.UntilText}, or take a full backup, on which later ones build.",
         { Set: { } set, HasEarlierSet: false } =>
-            $"Keep {set.Label}: the repository has no earlier full backup. Wait until {label.UntilText}. If that is "
-            + "too long, name new storage in the topology file, connect again, and run "
+            $"Keep {set.Label}: no earlier full backup is known to reach as far. Wait until {label.UntilText}. If that "
+            + "is too long, name new storage in the topology file, connect again, and run "
             + "Install-PgBackRestConfiguration.",
         { Set: { } set } =>
             $"Wait until {label.UntilText}, or remove {set.Label} with the sets that build on it. An earlier full "

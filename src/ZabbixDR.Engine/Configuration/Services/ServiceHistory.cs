@@ -11,6 +11,7 @@ internal sealed class ServiceHistory(DrTopology topology)
     private readonly HashSet<string> _defaultFiles = [];
     private readonly List<string> _reported = [];
     private ManifestNode? _best;
+    private int? _mostBeforeFormat3;
 
     /// <summary>The path of the newest archive with all the services; null if no archive has the node.</summary>
     public string? Archive { get; private set; }
@@ -31,11 +32,21 @@ internal sealed class ServiceHistory(DrTopology topology)
         _reported.AddRange(node.Services?.Lost ?? []);
         IsFinal = node.Services is { Lost: [] };
         var own = HostServices.In(node, topology, _defaultFiles);
-        var newer = _best?.Services?.Units ?? Archived([]);
-        var more = _best is null ? [] : HostServices.Missing(own, newer, topology);
+        if (node.Services is null)
+        {
+            // Before format 3, nobody could accept a removal, so one service in place of another is no loss. On a host
+            // with a server, the newest such archive decides alone: an older one would bring back old passwords.
+            IsFinal = !HostServices.HasNoServer(node.Roles);
+            if (own.Count <= _mostBeforeFormat3)
+            {
+                return [];
+            }
 
-        // Before format 3, nobody could accept a removal. One service in place of another then is no loss.
-        if (_best is null || (more.Count > 0 && (_best.Services is not null || own.Count > newer.Count)))
+            _mostBeforeFormat3 = own.Count;
+        }
+
+        var more = _best is null ? [] : HostServices.Missing(own, _best.Services?.Units ?? Archived([]), topology);
+        if (_best is null || more.Count > 0)
         {
             (_best, Archive) = (node, path);
             return more;

@@ -17,10 +17,11 @@ is_default() {
     rpm --query --file --dump "$1" 2>/dev/null | cut -d ' ' -f 1,4 | grep -qxF "$1 $2"
 }
 
-# The profile Observe cannot read a file with passwords. It counts as the administrator's.
+# The profile Observe cannot read a file with passwords, or enter its directory. It counts as the administrator's.
 has_own_settings() {
     status=$(($# > 0))
     for path; do
+        if [ -d "${path%/*}" ] && [ ! -x "${path%/*}" ]; then status=0; fi
         [ -f "$path" ] || continue
         if sum=$(sha256sum 2>/dev/null <"$path") && is_default "$(readlink -f -- "$path")" "${sum%% *}"; then
             echo "default ${sum%% *}"

@@ -21,7 +21,7 @@ internal sealed record DueBackups(IReadOnlyList<DueBackup> LeftOut)
 
         var nodes = deployment.Nodes.All.Where(node => state.Node(node.Name).State == NodeState.Reachable);
         var (runs, failures) = await KnownRuns.ReadAsync(deployment, cancellation, nodes).ConfigureAwait(false);
-        return failures.FirstOrDefault(failure => failure.Node == primary.Name && failure.IsAway) is { } unread
+        return failures.FirstOrDefault(failure => failure.Node == primary.Name) is { } unread
             ? throw unread
             : new([.. runs.Select(run => run.DueBackup).OfType<DueBackup>()]);
     }

@@ -21,10 +21,10 @@ internal sealed record FutureLabel(int Repository, string Label, DateTimeOffset 
     /// <summary>The newest full set with a label in the future; null if only the history has such labels.</summary>
     public PgBackRestBackup? Set { get; init; }
 
-    /// <summary>Whether that set has the right time, and only its label is in a time zone east of UTC.</summary>
+    /// <summary>Whether the set has the right time, and only its label is in a time zone east of UTC.</summary>
     public bool IsOfTimeZone { get; init; }
 
-    /// <summary>Whether the repository has a usable full set of that database with a label in the past.</summary>
+    /// <summary>Whether an earlier full set is known to reach as far, so that <see cref="Set"/> may go.</summary>
     public bool HasEarlierSet { get; init; }
 
     /// <summary>The files in backup.history that block a full backup, as paths in the repository.</summary>
@@ -49,7 +49,10 @@ internal sealed record FutureLabel(int Repository, string Label, DateTimeOffset 
             .MaxBy(label => label.Text, StringComparer.Ordinal);
         if (last is null || !IsAhead(last.Text))
         {
-            return last?.OwnTime - now > s_margin ? new(repository, last!.Text, last.OwnTime) : null;
+            var own = sets.Find(set => set.Label == last?.Text);
+            return last?.OwnTime - now > s_margin
+                ? new(repository, last!.Text, last.OwnTime) { IsOfTimeZone = own?.StartedAt - now <= s_margin }
+                : null;
         }
 
         var fulls = sets.Where(set => set.Type == PgBackRestBackupType.Full).ToLookup(set => IsAhead(set.Label));
@@ -59,8 +62,6 @@ internal sealed record FutureLabel(int Repository, string Label, DateTimeOffset 
             BlocksFull = true,
             Set = ahead,
             IsOfTimeZone = ahead?.StartedAt - now <= s_margin,
-            HasEarlierSet =
-                fulls[false].Any(set => set.DatabaseId == ahead?.DatabaseId && set.HasPageErrors is not true),
             HistoryFiles = [.. history.Where(IsAhead).Order(StringComparer.Ordinal)],
         };
 

@@ -38,6 +38,6 @@ public sealed class LoadBalancerSessionsTests
         Assert.Contains("Restore-DrSite -Node lb", row.Remediation, StringComparison.Ordinal);
     }
 
-    private static IEnumerable<DrCheck> Rows(string words, CompanionReading services) =>
+    private static List<DrCheck> Rows(string words, CompanionReading services) =>
         new LoadBalancerSessions().Rows(new SampleDeployment(), [new("node", new(words.Split('|'), services))]);
 }

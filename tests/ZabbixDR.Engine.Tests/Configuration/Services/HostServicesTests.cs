@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Configuration.Services;
 using ZabbixDR.Engine.Configuration.Store;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Tests.Recovery;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 
@@ -16,7 +15,7 @@ public sealed class HostServicesTests
     private const string Sample = "the hash of the package's haproxy.cfg";
 
     private static readonly DrTopology s_topology = SamplePlanning.Healthy.Topology;
-    private static readonly INode s_node = new UnseenNode(new("lb", "A", "10.1.0.9", null, []));
+    private static readonly UnseenNode s_node = new(new("lb", "A", "10.1.0.9", null, []));
 
     private static readonly ManifestNode s_good = Archived(
         [Haproxy, Keepalived], ("/etc/haproxy/haproxy.cfg", "own"), ("/etc/keepalived/keepalived.conf", "own"));
@@ -49,6 +48,22 @@ public sealed class HostServicesTests
 
         Assert.Equal("2", Choose(lost, s_empty, Archived([Haproxy], ("/etc/haproxy/haproxy.cfg", "own"))).Path);
     }
+
+    [Fact]
+    public void A_service_that_was_replaced_under_an_earlier_release_is_not_lost()
+    {
+        var apache = Archived(["apache2.service"], ("/etc/zabbix/web/zabbix.conf.php", "own"));
+        var nginx = Archived(["nginx.service"], ("/etc/zabbix/web/zabbix.conf.php", "own"));
+        var history = new ServiceHistory(s_topology);
+        history.BeginWith(nginx with { Services = new(["nginx.service"], [], []) });
+
+        Assert.Empty(history.Consider("0", nginx).Concat(history.Consider("1", apache)));
+    }
+
+    [Fact]
+    public void Beside_a_server_the_newest_archive_of_an_earlier_release_decides() => Assert.Equal(
+        "0",
+        Choose(Archived([]) with { Roles = [NodeRole.Postgres] }, s_good with { Roles = [NodeRole.Postgres] }).Path);
 
     [Fact]
     public void After_an_accepted_removal_the_older_archives_do_not_count()
