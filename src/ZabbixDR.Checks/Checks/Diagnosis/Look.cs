@@ -66,7 +66,10 @@ internal sealed class Look(ICheck check, INode node)
 
     /// <summary>The diagnosis could not continue.</summary>
     public DrCheck Unknown(DrException failure) =>
-        Verdict.Unknown(node.Name, $"{failure.Finding}.", failure.Remedy).Because(failure) with { Evidence = _evidence };
+        Verdict.Unknown(node.Name, $"{failure.Finding}.", failure.Remedy).Because(failure) with
+        {
+            Evidence = _evidence,
+        };
 
     private DrCheck Result(CheckStatus status, string id, string finding, string? remedy) => new()
     {

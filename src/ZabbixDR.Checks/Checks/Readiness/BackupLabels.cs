@@ -26,8 +26,8 @@ internal sealed class BackupLabels : Check<Fact<BackupHistory>>
         var found =
             from label in BackupHistory.FutureLabels(state, facts.Value)
             let remedy = new LabelRemedy(state, label)
-            let failure = Verdict.Fail(null, Expected, label.Label, label.Finding, remedy.Text)
-            select remedy.IsMinor ? failure with { Status = CheckStatus.Warn } : failure;
+            let result = Verdict.Fail(null, Expected, label.Label, label.Finding, remedy.Text)
+            select remedy.IsMinor ? result with { Status = CheckStatus.Warn } : result;
         var unlisted = facts.Unknown is { } failure ? new[] { Verdict.Unknown(failure, Expected) } : [];
         var examined = facts.Value?.Files.Count > 0 ? "none" : "none among the sets; backup.history was not listed";
         return found.Concat(unlisted).Concat(Unexamined.Repositories(state, Expected))

@@ -6,6 +6,7 @@ internal sealed record NodeFact<T>(string? Node, string Service, Fact<T> Fact)
 {
     /// <summary>The results of a rule, or an Error that names the service.</summary>
     public IEnumerable<DrCheck> Evaluate(Func<T, IEnumerable<DrCheck>> rule) => Fact.Unknown is { } failure
-        ? [Verdict.Unknown(Node, $"{Service} could not be examined: {failure.Finding}", failure.Remedy).Because(failure)]
+        ? [Verdict.Unknown(Node, $"{Service} could not be examined: {failure.Finding}", failure.Remedy)
+            .Because(failure)]
         : rule(Fact.Value!);
 }
