@@ -185,7 +185,7 @@ internal static class LostPrimary
             {
                 Title = $"{scenario.Title}: PostgreSQL on {leader} does not start",
                 Alone = "Patroni tries to start it, and gives the leader lock up after primary_start_timeout",
-                Loses = NewestData.WhyBehind(state, leader.Name) is { } why
+                Loses = WalFinding.Join(NewestData.Differences(state, leader.Name)) is { } why
                     ? $"not known: {why}"
                     : now.LossUnlessItStarts(leader),
                 Note = candidate.Next == leader

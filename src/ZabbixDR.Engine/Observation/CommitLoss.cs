@@ -21,6 +21,12 @@ internal sealed record CommitLoss(bool? IsPossible, string Why)
     /// <summary>What shows that the server lacks WAL which its role promises; null if nothing does.</summary>
     public string? Difference { get; private init; }
 
+    /// <summary>
+    /// Whether it may be promoted without -Force. Its role promises every confirmed commit of the last primary, and no
+    /// server or archive shows that it lacks any.
+    /// </summary>
+    public bool IsVouchedFor { get => field || IsPossible is false; private init; }
+
     /// <summary>Finds the loss.</summary>
     /// <param name="state">The deployment, before or after the loss of its primary.</param>
     /// <param name="next">The server that takes over.</param>
@@ -37,11 +43,7 @@ internal sealed record CommitLoss(bool? IsPossible, string Why)
         var loss = state.Primary is { } primary ? Before(state, primary, next, left) : After(state, next, left);
 
         // etcd names a host, whatever data it has now: that may be a restored backup, or an old image of its disk.
-        if (state.Primary is null && loss.IsPossible is not true && NewestData.WhyBehind(state, next.Name) is { } why)
-        {
-            loss = new(null, why) { Difference = why };
-        }
-
+        loss = state.Primary is null ? loss.With(NewestData.Differences(state, next.Name)) : loss;
         var bytes = loss.IsPossible is false ? 0 : Lag(state, next);
         return loss with { Bytes = bytes, Text = loss.Describe(state, next, bytes) };
     }
@@ -77,6 +79,19 @@ internal sealed record CommitLoss(bool? IsPossible, string Why)
     public static PgSyncState? SyncStateOf(DeploymentState state, ServerFacts primary, ServerReading standby) =>
         (primary.Senders.FirstOrDefault(sender => sender.Name == state.MemberName(standby))
             ?? primary.Senders.FirstOrDefault(sender => sender.Address == standby.Node.Address))?.State;
+
+    private CommitLoss With(List<WalFinding> differences)
+    {
+        // An asynchronous standby is always behind etcd's position, and its loss says so already.
+        var why = WalFinding.Join(differences.Where(one => IsPossible is not true || !one.IsOfPosition));
+        if (why is null || IsPossible is true)
+        {
+            return this with { Difference = why };
+        }
+
+        var isBehind = differences.Exists(one => one is { Kind: WalFindingKind.Behind, IsOfPosition: false });
+        return new(null, why) { Difference = why, IsVouchedFor = IsPossible is false && !isBehind };
+    }
 
     // The primary itself knows best for whom it waits.
     private static CommitLoss Before(

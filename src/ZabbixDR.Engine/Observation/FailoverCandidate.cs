@@ -21,7 +21,7 @@ internal sealed record FailoverCandidate(
 
     /// <summary>The obstacle for which Invoke-DrFailover needs -Force; null if there is none.</summary>
     public PromotionObstacle? Forced => Obstacles.FirstOrDefault(one => one.Kind == ObstacleKind.Barred
-        || (one.Kind == ObstacleKind.Overridable && Loss.IsPossible is not false));
+        || (one.Kind == ObstacleKind.Overridable && !Loss.IsVouchedFor));
 
     public bool NeedsForce => Forced is not null;
 

@@ -23,7 +23,7 @@ internal sealed record NewestData(ServerData Server, IReadOnlyList<WalFinding> F
     public static NewestData? Among(WalSources sources, Func<ServerData, bool>? isEligible = null)
     {
         var servers = sources.Servers.Where(sources.HasData).ToList();
-        var recorded = sources.Keys?.Timeline;
+        var recorded = sources.Timeline;
 
         // The roles only choose between servers that the WAL does not tell apart.
         var first = servers.Where(one => isEligible?.Invoke(one) is not false)
@@ -42,12 +42,12 @@ internal sealed record NewestData(ServerData Server, IReadOnlyList<WalFinding> F
             server.KnownEnd is { } own && servers.All(other => other.KnownEnd is not { } end || own.Covers(end));
     }
 
-    /// <summary>What shows that a server lacks commits; null if nothing does, or if the WAL was not read.</summary>
-    public static string? WhyBehind(DeploymentState state, string server) =>
+    /// <summary>What shows that a server lacks commits; empty if nothing does, or if the WAL was not read.</summary>
+    public static List<WalFinding> Differences(DeploymentState state, string server) =>
         !state.Leftovers.Writers.Any() && state.Leftovers.Servers.FirstOrDefault(one => one.Name == server) is { } data
-            ? WalFinding.Join(WalSources.Of(state.Leftovers, state.Keys).Against(data)
-                .Where(one => one.Kind == WalFindingKind.Behind))
-            : null;
+            ? [.. WalSources.Of(state.Leftovers, state.Keys).Against(data)
+                .Where(one => one.Kind is not (WalFindingKind.Unread or WalFindingKind.Unproven))]
+            : [];
 
     public static string Describe(ServerData server)
     {

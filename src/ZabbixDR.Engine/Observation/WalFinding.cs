@@ -5,6 +5,9 @@ namespace ZabbixDR.Engine.Observation;
 /// <param name="Text">The reason, as a clause.</param>
 internal sealed record WalFinding(WalFindingKind Kind, string Text)
 {
+    /// <summary>Whether only etcd's leader position shows it. That also counts unconfirmed WAL.</summary>
+    public bool IsOfPosition { get; init; }
+
     /// <summary>Joins the reasons; null if there are none.</summary>
     public static string? Join(IEnumerable<WalFinding> findings) =>
         string.Join("; ", findings.Select(one => one.Text)) is { Length: > 0 } text ? text : null;
@@ -17,6 +20,9 @@ internal enum WalFindingKind
 
     /// <summary>A source has commits on a timeline that a recorded promotion has left behind.</summary>
     Superseded,
+
+    /// <summary>Another server has been the primary on the same timeline, and may have other commits.</summary>
+    Diverged,
 
     /// <summary>Another server cannot be compared with this one, and may have newer data.</summary>
     Unproven,

@@ -12,6 +12,15 @@ internal sealed record WalSources(IReadOnlyList<ServerData> Servers, Fact<WalEnd
     /// <summary>The server that was the primary last, by a record outside of the servers.</summary>
     public string? LastLeader { get; init; } = Keys?.LastLeader ?? Keys?.LastPromoted;
 
+    /// <summary>
+    /// The last timeline by etcd's history; null if it has none. The history names only the parent of that timeline,
+    /// and a promotion skips the numbers that the archive already has. Only the last primary can tell which it took.
+    /// </summary>
+    public int? Timeline =>
+        Servers.FirstOrDefault(HasLedLast)?.Wal is { Path.Fork: { } fork } last && fork.Parent + 1 == Keys?.Timeline
+            ? last.Timeline
+            : Keys?.Timeline;
+
     public static WalSources Of(RunLeftovers found, DcsKeys? keys) => new(
         [.. found.Servers.Where(
             one => found.BlockOn(one.Name, NodeRole.Postgres)?.Data is not { Kind: > LeftDataKind.Moved })],
@@ -48,10 +57,14 @@ internal sealed record WalSources(IReadOnlyList<ServerData> Servers, Fact<WalEnd
         ];
 
         // The position of a server that was not measured is only a lower bound, so a difference proves nothing.
+        // If it was the last primary, and no later timeline is known, it remains the choice.
+        var isLast = HasLedLast(server) && !server.IsRestored && !(Timeline > own.Timeline)
+            && !Servers.Any(other => other.KnownEnd?.Timeline > own.Timeline);
+        var kind = isLast ? WalFindingKind.Unread : WalFindingKind.Behind;
         return
         [
             .. all.OfType<WalFinding>().Select(one => server.Wal is null && one.Kind == WalFindingKind.Behind
-                ? one with { Text = server.IsRestored ? restored : server.Unmeasured }
+                ? new WalFinding(kind, server.IsRestored ? restored : server.Unmeasured)
                 : one).Distinct(),
         ];
     }
@@ -83,7 +96,7 @@ internal sealed record WalSources(IReadOnlyList<ServerData> Servers, Fact<WalEnd
         // A copy that was started without a promotion writes other records at the same positions of the same timeline.
         var both = $"{server.Name} and {other.Name} have both been the primary on timeline {own.Timeline}";
         return server.WasPrimary && other.WasPrimary && other.Wal.Timeline == own.Timeline
-            ? new(WalFindingKind.Unproven, both)
+            ? new(WalFindingKind.Diverged, both)
             : null;
     }
 
@@ -100,7 +113,7 @@ internal sealed record WalSources(IReadOnlyList<ServerData> Servers, Fact<WalEnd
         }
 
         var after = fork == default ? "" : $" after {fork}";
-        var isSuccessor = end.Timeline < own.Timeline && (Keys?.Timeline == own.Timeline || HasLedLast(server));
+        var isSuccessor = end.Timeline < own.Timeline && (Timeline == own.Timeline || HasLedLast(server));
         return new(
             isSuccessor ? WalFindingKind.Superseded : WalFindingKind.Behind,
             $"{source} has WAL{after} up to {end} that {server.Name} lacks on its timeline {own.Timeline}");
@@ -120,7 +133,7 @@ internal sealed record WalSources(IReadOnlyList<ServerData> Servers, Fact<WalEnd
         }
 
         // The position also counts records without data. A source that reaches it can show that none is a commit.
-        var timeline = Keys.Timeline ?? own.Timeline;
+        var timeline = Timeline ?? own.Timeline;
         var reached = Servers.Where(HasData).Select(one => one.Wal).Append(Archive.Value).Append(own).OfType<WalEnd>()
             .Where(end => end.Timeline == timeline && own.Covers(end)).Select(end => end.Position)
             .Append(own.Path.Leaves(timeline) ?? default).Max();
@@ -128,6 +141,9 @@ internal sealed record WalSources(IReadOnlyList<ServerData> Servers, Fact<WalEnd
             ? new(
                 WalFindingKind.Behind,
                 $"the last leader position in etcd is {new PgLsn(position)}, but {server.Name} ends at {own}")
+            {
+                IsOfPosition = true,
+            }
             : null;
     }
 }

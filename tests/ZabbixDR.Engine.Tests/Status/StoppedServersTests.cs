@@ -1,8 +1,11 @@
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Status;
 using ZabbixDR.Engine.Tests.Observation;
+
 using static ZabbixDR.Engine.Tests.Observation.SampleWal;
 
 namespace ZabbixDR.Engine.Tests.Status;
@@ -126,6 +129,60 @@ public sealed class StoppedServersTests
 
         Assert.Equal(hasAll, scenario.Loses.StartsWith("nothing", StringComparison.Ordinal));
         Assert.Equal(!hasAll, scenario.Decision?.Contains("position in etcd", StringComparison.Ordinal) is true);
+    }
+
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void A_synchronous_standby_needs_no_force_if_only_the_position_in_etcd_is_later(bool isArchived, bool isSafe)
+    {
+        var archive = isArchived ? WalEnd.At(2, new(SampleDeployment.Position)) : null;
+        var leftovers = new RunLeftovers { Servers = [Server(B, 60, 0x100)], Archive = new(archive) };
+
+        var loss = LossOfB(new SampleDeployment { Off = [A] }, leftovers);
+
+        Assert.Equal((null, isSafe), (loss.IsPossible, loss.IsVouchedFor));
+    }
+
+    [Theory]
+    [InlineData("true")]
+    [InlineData("false")]
+    public void The_later_commits_of_a_stopped_server_are_named_in_each_replication_mode(string mode)
+    {
+        const long End = SampleDeployment.Position;
+        var sample = new SampleDeployment { Stopped = [A], Config = $"\"synchronous_mode\": {mode}" };
+
+        var loss = LossOfB(sample, new() { Servers = [Server(A, End + 50, End + 90), Server(B, 60, End)] });
+
+        Assert.StartsWith($"{A} has WAL up to", loss.Difference, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_promotion_that_skipped_a_timeline_number_is_no_difference()
+    {
+        var server = Server(B, 60, 900, "shut down", fork: 100);
+        server = server with { Wal = server.Wal! with { Path = TimelinePath.Parse("2\t0/64", 5)! } };
+        var keys = new DcsKeys { Timeline = 3, LeaderPosition = 800, LastPromoted = B };
+
+        Assert.Empty(new WalSources([server], default, keys).Against(server));
+    }
+
+    [Fact]
+    public void The_last_primary_remains_the_choice_if_its_WAL_cannot_be_measured()
+    {
+        var unmeasured = ReadWalEnd.Add(Server(A, 0, 0, "in production") with { Wal = null }, ["no-program"]);
+        var sources = new WalSources([unmeasured, Server(B, 60, 100)], default, new() { LeaderPosition = 800 });
+
+        var newest = NewestData.Among(sources with { LastLeader = A })!;
+
+        Assert.Equal((A, null), (newest.Server.Name, newest.Doubt));
+        Assert.StartsWith("not known", newest.Loses, StringComparison.Ordinal);
+    }
+
+    private static CommitLoss LossOfB(SampleDeployment sample, RunLeftovers leftovers)
+    {
+        var state = sample.Where(all => all with { Leftovers = leftovers });
+        return CommitLoss.Of(state, state.Server(B), [state.Server(B)]);
     }
 
     private static void AssertLosesNothing(string first, DrScenario scenario)

@@ -56,7 +56,7 @@ internal sealed record PromoteSurvivor : RunStep
         var (servers, isBarLifted) = (found.Left, found.IsBarred && found.IsForced);
 
         // Patroni may also refuse a server with every commit, as one that lags by WAL that nobody had confirmed.
-        var mayRequest = found.IsForced || (found.HasEveryCommit && servers.Count == 1);
+        var mayRequest = found.IsForced || ((found.HasEveryCommit || found.IsVouchedFor) && servers.Count == 1);
         var write = CommitTestMessage.Arguments(postgres, run);
         var names = string.Join(" or ", servers.Select(server => server.Node.Name));
         var condition = $"if there is no leader for {s_patience.TotalSeconds:0} s";

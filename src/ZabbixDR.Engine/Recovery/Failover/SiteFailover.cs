@@ -29,6 +29,9 @@ internal sealed record SiteFailover(
     /// <summary>Whether the successor is known to have every confirmed commit.</summary>
     public bool HasEveryCommit { get; init; }
 
+    /// <inheritdoc cref="CommitLoss.IsVouchedFor"/>
+    public bool IsVouchedFor { get; init; }
+
     /// <summary>Whether Patroni may have promoted it already, without commits that the old primary confirmed.</summary>
     public bool MayHaveLostCommits { get; init; }
 
@@ -61,6 +64,7 @@ internal sealed record SiteFailover(
         return this with
         {
             HasEveryCommit = next.Loss.IsPossible is false,
+            IsVouchedFor = next.Loss.IsVouchedFor,
             MayHaveLostCommits = hasLed && isAsynchronous && state.Etcd.HasQuorum is true,
             IsBarred = next.Has(ObstacleKind.Barred),
             IsPaused = state.Patroni is { Paused: true },
