@@ -44,6 +44,7 @@ internal sealed class StateFiles : ILineFiles
     {
         try
         {
+            PrivateFolder.Create(Path.GetDirectoryName(MarkOf(name))!);
             return new FileStream(
                 MarkOf(name), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, 1, FileOptions.DeleteOnClose);
         }
@@ -66,7 +67,8 @@ internal sealed class StateFiles : ILineFiles
         }
     }
 
-    private string MarkOf(string name) => Path.Combine(Folder, $"{name}.held");
+    // A script may read or copy all files of the folder, and would fail on a locked one.
+    private string MarkOf(string name) => Path.Combine($"{Folder}-held", name);
 
     private static string StateHome()
     {

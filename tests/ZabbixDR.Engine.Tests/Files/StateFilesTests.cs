@@ -11,8 +11,8 @@ public sealed class StateFilesTests : IDisposable
     [Fact]
     public void A_file_is_held_only_while_its_holder_lives()
     {
-        var files = new StateFiles(_folder.FullName, ".jsonl");
-        File.WriteAllText(Path.Combine(_folder.FullName, "killed.held"), "");
+        var files = new StateFiles(Path.Combine(_folder.FullName, "runs"), ".jsonl");
+        File.WriteAllText(Path.Combine(_folder.CreateSubdirectory("runs-held").FullName, "killed"), "");
 
         using (files.Hold("run"))
         {
