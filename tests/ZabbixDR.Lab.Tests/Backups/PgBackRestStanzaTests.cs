@@ -144,13 +144,14 @@ public sealed class PgBackRestStanzaTests(LabFixture fixture)
     [Fact]
     public async Task A_repository_of_another_database_is_refused_and_not_touched()
     {
-        // Another cluster's stanza of the same name, made by pgBackRest itself.
+        // Another cluster's stanza of the same name, made by pgBackRest itself. The running archiver locks that name
+        // whenever it pushes a segment, so this stanza needs its own lock-path.
         var other =
             $"""
             set -e
             rm -rf /srv/other; install -d -o postgres -g postgres /srv/other /srv/other/log
             runuser -u postgres -- {fixture.Lab.HostPaths.PostgresPrograms}/initdb -D /srv/other/data >/dev/null
-            printf '[global]\nrepo1-path=/srv/other/repo\n[zabbix-cluster]\npg1-path=/srv/other/data\n' >/srv/other/conf
+            printf '[global]\nrepo1-path=/srv/other/repo\nlock-path=/srv/other/lock\n[zabbix-cluster]\npg1-path=/srv/other/data\n' >/srv/other/conf
             runuser -u postgres -- pgbackrest --config=/srv/other/conf --no-online --stanza=zabbix-cluster stanza-create
             """;
         var leader = await fixture.Lab.LeaderAsync();
