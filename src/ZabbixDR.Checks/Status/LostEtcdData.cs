@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Recovery.EtcdRestore;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -21,7 +22,8 @@ internal static class LostEtcdData
         var title = now.State.Primary is null
             ? "The database has no primary: etcd refuses Patroni's login"
             : "etcd refuses Patroni's login";
-        return now.Scenario(title, "nothing: Patroni can neither fail over nor start again", now.LossOfRepair) with
+        var alone = "nothing: Patroni can neither fail over nor start again";
+        return WithLeader(now, now.Scenario(title, alone, now.LossOfRepair) with
         {
             Cause = Causes.Join(refusals),
             Decision = "If the login was changed on purpose, correct etcd3 in Patroni's configuration, and reload "
@@ -29,6 +31,29 @@ internal static class LostEtcdData
                 + (isCertain ? "." : $" ({restore}). Not every server's login could be tried, so etcd may be intact."),
             Next = isCertain ? restore : NextCommand.Readiness("patroni.connections"),
             Note = "Do not restart Patroni, and take no new snapshot first: it would have the same fault.",
+        });
+    }
+
+    /// <summary>Adds the server that a restore of etcd makes the primary, if the servers' files decide that.</summary>
+    public static ScenarioDraft WithLeader(Situation now, ScenarioDraft scenario)
+    {
+        if (RestoreLeader.ByFiles(now.State) is not { } leader)
+        {
+            return scenario;
+        }
+
+        var unseen = $"not known: {string.Join(", ", now.SilentServers)} may have newer data";
+        scenario = scenario with
+        {
+            Loses = now.SilentServers is [] ? leader.Loses ?? $"nothing: {leader.Name} has the newest data" : unseen,
+            Evidence = [.. scenario.Evidence, .. now.State.Leftovers.Servers.Select(NewestData.Describe)],
+        };
+        var choice = $"Choose the server whose data the cluster keeps: {leader.Doubt}. Copy the data directories of "
+            + $"the others first. The command chooses {leader.Name}.";
+        return leader.Doubt is null || scenario.Next != NextCommand.RestoreEtcd ? scenario : scenario with
+        {
+            Decision = $"{scenario.Decision} {choice}".TrimStart(),
+            Next = NextCommand.RestoreEtcd.With("Leader", leader.Name),
         };
     }
 

@@ -44,7 +44,7 @@ internal static class LostQuorum
         var off = string.Join(", ", silent.Union(now.SilentServers.Select(node => node.Name)));
         if (kept.Count == 0 && off.Length > 0)
         {
-            return scenario with
+            return LostEtcdData.WithLeader(now, scenario) with
             {
                 Decision = $"Switch on what still has its disks, and replace the rest: {off}.",
                 Next = NextCommand.ListNodes,
@@ -53,18 +53,30 @@ internal static class LostQuorum
         }
 
         var isEmpty = members.TrueForAll(node => node.Service(NodeRole.Etcd) is { HasWal: false });
-        return scenario with
+        scenario = scenario with
         {
-            Title = isEmpty ? "etcd has no quorum: no member has data" : scenario.Title,
-            Decision = off.Length == 0 ? null : $"Switch {off} on again, or make sure that they stay off.",
-            Next = kept.Count > 0
-                ? NextCommand.RepairQuorum([.. silent, .. state.Etcd.UnknownMembers])
-                : Found(members),
-            Note = kept.Count > 0
-                ? null
-                : "The new cluster gets its users from the newest snapshot. If Get-EtcdSnapshot lists none, add -Force "
-                    + "to Restore-EtcdSnapshot: it then creates only the users that the topology and Patroni name.",
+            Title = (isEmpty, members.TrueForAll(IsDamaged)) switch
+            {
+                (true, _) => "etcd has no quorum: no member has data",
+                (_, true) => "etcd has no quorum: the data of every member is damaged",
+                _ => scenario.Title,
+            },
         };
+        if (kept.Count > 0)
+        {
+            return scenario with
+            {
+                Decision = off.Length == 0 ? null : $"Switch {off} on again, or make sure that they stay off.",
+                Next = NextCommand.RepairQuorum([.. silent, .. state.Etcd.UnknownMembers]),
+            };
+        }
+
+        return LostEtcdData.WithLeader(now, scenario with
+        {
+            Next = Found(members),
+            Note = "The new cluster gets its users from the newest snapshot. If Get-EtcdSnapshot lists none, add "
+                + "-Force to Restore-EtcdSnapshot: it then creates only the users that the topology and Patroni name.",
+        });
     }
 
     /// <summary>

@@ -51,6 +51,13 @@ public static class ReadDeployment
         DeploymentSession deployment, StateParts parts, CancellationToken cancellation)
     {
         var state = await ForChangeAsync(deployment, parts, cancellation).ConfigureAwait(false);
+        return await WithWalEndsAsync(deployment, state, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>The same for a state that was read already.</summary>
+    internal static async Task<DeploymentState> WithWalEndsAsync(
+        DeploymentSession deployment, DeploymentState state, CancellationToken cancellation)
+    {
         if (state.Writers.Count > 0)
         {
             return state;

@@ -40,7 +40,7 @@ internal sealed record EtcdFreshFacts(
         DeploymentSession deployment,
         DeploymentState state,
         (SnapshotToRestore? File, EtcdSnapshotCheck? Content) snapshot,
-        bool force,
+        EtcdFreshRequest request,
         string run,
         CancellationToken cancellation)
     {
@@ -48,7 +48,9 @@ internal sealed record EtcdFreshFacts(
         var size = Copies * Math.Max(LeastSize, file?.Size ?? 0);
         var members = await MembersToRestore.ReadAsync(deployment, size, run, cancellation).ConfigureAwait(false);
         var patronis = await PatroniUnit.ReadAsync(deployment, state, cancellation).ConfigureAwait(false);
-        var first = EtcdRestorePlan.First(state, [.. patronis.Select(unit => unit.In(state))])!;
+        var servers = Array.ConvertAll(patronis, unit => unit.In(state));
+        var first = RestoreLeader.Choose(state, servers, request.Leader)!
+            .In(RestoreLeader.WithDatabases(state, servers));
         var seed = await DrException
             .TryAsync(() => FreshSeed.FindAsync(deployment, healthy, file, content, first, cancellation))
             .ConfigureAwait(false);
@@ -68,7 +70,7 @@ internal sealed record EtcdFreshFacts(
         return facts with
         {
             IsPatroniLockedOut = lost.Length > 0 && !lost.Contains(false),
-            AreUsersOutdated = !force && content is not null
+            AreUsersOutdated = !request.Force && content is not null
                 && await CompareUsersAsync(deployment, healthy, content, cancellation).ConfigureAwait(false),
             OtherKeys = await deployment.Etcd
                 .WithAsync(healthy, member => EtcdKeys.OutsideAsync(member, folder, cancellation), cancellation)

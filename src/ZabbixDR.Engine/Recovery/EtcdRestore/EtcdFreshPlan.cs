@@ -26,6 +26,7 @@ public static class EtcdFreshPlan
     /// True to lose the keys of other applications than Patroni, to accept outdated users from the snapshot, or to
     /// continue without a snapshot.
     /// </param>
+    /// <param name="leader">The server that will be the primary; null for the one with the newest data.</param>
     /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>EtcdServesOthers</c>, <c>EtcdKeysUnknown</c>, <c>FreshNeedsSnapshot</c>, <c>SnapshotUsersOld</c>,
@@ -33,9 +34,9 @@ public static class EtcdFreshPlan
     /// and those of <see cref="EtcdRestorePlan"/>.
     /// </exception>
     public static Task<DrPlan> MakeAsync(
-        DeploymentSession deployment, string? snapshot, bool force, CancellationToken cancellation)
+        DeploymentSession deployment, string? snapshot, bool force, string? leader, CancellationToken cancellation)
     {
-        var request = new EtcdFreshRequest(snapshot ?? FindNewestSnapshot(deployment), force);
+        var request = new EtcdFreshRequest(snapshot ?? FindNewestSnapshot(deployment), force) { Leader = leader };
         return MakeAsync(deployment, request, RunIdentity.NewId(Clock.Now), cancellation);
     }
 
@@ -53,7 +54,7 @@ public static class EtcdFreshPlan
             : default;
         var state = await EtcdRestorePlan.ReadStateAsync(deployment, cancellation).ConfigureAwait(false);
         RequireReplaceable(state, snapshot.Content, request.Force);
-        var facts = await EtcdFreshFacts.ReadAsync(deployment, state, snapshot, request.Force, run, cancellation)
+        var facts = await EtcdFreshFacts.ReadAsync(deployment, state, snapshot, request, run, cancellation)
             .ConfigureAwait(false);
         return Draft(deployment, state, facts, request, run).ToPlan(deployment, run, request);
     }
@@ -80,16 +81,17 @@ public static class EtcdFreshPlan
 
         if (content is not null)
         {
-            SnapshotFit.Require(deployment, content, patronis, force);
+            SnapshotFit.Require(deployment, content, RestoreLeader.WithDatabases(state, patronis), force);
             SnapshotFit.RequireReadable(content, members[0].Node.Name, members[0].ToolVersion);
         }
 
-        var first = EtcdRestorePlan.First(state, patronis)!;
+        var leader = RestoreLeader.Choose(state, patronis, request.Leader)!;
+        var first = leader.In(patronis);
         seed = seed ?? throw facts.Seed.Unknown!;
         var users = facts.AreUsersOutdated ? "changes of etcd's users, roles and passwords since the snapshot" : null;
-        var losses = string.Join("; ", new[] { EtcdRestorePlan.Loss(patronis, first), users }.OfType<string>());
+        var losses = string.Join("; ", new[] { leader.Loses, users }.OfType<string>());
         var steps = Steps(deployment, run, seed, members, patronis, first, facts.Programs.Etcd, facts.Programs.Etcdctl);
-        return new PlanDraft("Make etcd a fresh cluster for Patroni", steps)
+        var draft = new PlanDraft("Make etcd a fresh cluster for Patroni", steps)
         {
             Loses = losses.Length > 0 ? losses : null,
             Observed =
@@ -101,6 +103,7 @@ public static class EtcdFreshPlan
                 .. EtcdRestorePlan.ObserveNodes(state, members, patronis, first),
             ],
         };
+        return leader.AddTo(draft, state);
     }
 
     /// <summary>The procedure: all steps, in order.</summary>
@@ -148,7 +151,7 @@ public static class EtcdFreshPlan
 
             // 4. Replace the frozen Patroni processes: the primary first.
             VerifyPrimaryUnchanged.Plan("primary-unmoved", first, patronis),
-            ReplacePatroni.Plan(first, leads: true),
+            ReplacePatroni.Plan(first, leads: true, nodes[0]),
             .. standbys.Select(patroni => ReplacePatroni.Plan(patroni, leads: false)),
             CommitTestMessage.Plan(servers, deployment.Topology.Postgres!, run),
             VerifyPatroniConfiguration.Plan(nodes[0], ConfigurationToKeep.Key(deployment), seed.Configuration),

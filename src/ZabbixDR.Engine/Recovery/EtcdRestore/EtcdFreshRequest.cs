@@ -10,6 +10,9 @@ namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 /// <param name="Force">Whether to lose the keys of other applications than Patroni.</param>
 public sealed record EtcdFreshRequest(string? Snapshot, bool Force) : UndoableRequest
 {
+    /// <summary>The server that the operator has chosen as the primary; null if the plan chooses it.</summary>
+    public string? Leader { get; init; }
+
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         EtcdFreshPlan.MakeAsync(deployment, this, run, cancellation);
@@ -32,5 +35,5 @@ public sealed record EtcdFreshRequest(string? Snapshot, bool Force) : UndoableRe
         Task.FromResult(InterruptedRestore.FindLoss(history, found));
 
     internal override CmdletCall? RepeatIfEtcdIsMixed(RunHistory history, Func<string, bool> answers) =>
-        InterruptedRestore.RepeatIfMixed(history, answers, Snapshot, Force, isFresh: true);
+        InterruptedRestore.RepeatIfMixed(history, answers, Snapshot, Force, Leader, isFresh: true);
 }

@@ -13,7 +13,9 @@ internal static class EtcdOutline
     /// <param name="loses">What the new data lacks.</param>
     public static PlanOutline Of(DrPlan plan, string preparation, string loses) => new(
         "PostgreSQL's data, and a copy of etcd's old data on each member",
-        "etcd stops once; PostgreSQL normally runs on, but a load balancer that asks Patroni drops it meanwhile",
+        plan.Steps.OfType<VerifyPrimaryUnchanged>().Any(step => !step.Wrote)
+            ? "the database has no primary now, and gets one when etcd is back"
+            : "etcd stops once; PostgreSQL normally runs on, but a load balancer that asks Patroni drops it meanwhile",
         "also after the run, while the old data is kept")
     {
         Loses = plan.Loses is null ? loses : $"{plan.Loses}; {loses}",

@@ -33,18 +33,19 @@ public static class EtcdRestorePlan
     /// True to accept a snapshot without a checksum, without authentication or of another deployment, and to continue
     /// if etcd refuses our login now.
     /// </param>
+    /// <param name="leader">The server that will be the primary; null for the one with the newest data.</param>
     /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>SnapshotNotRestorable</c>, <c>SnapshotOfAnotherCluster</c>, <c>SnapshotWithoutAuth</c>,
     /// <c>SnapshotOfNewerEtcd</c>, <c>SnapshotWithoutUser</c>, <c>EtcdRefusesUs</c>, <c>EtcdPermissionDenied</c>,
     /// <c>EtcdMembersDiffer</c>, <c>EtcdToolMissing</c>, <c>EtcdRoomMissing</c>, <c>EtcdDataIsMountPoint</c>,
-    /// <c>WatchdogArmed</c>, <c>SeveralServersWrite</c>, <c>PostgresUnknown</c>, <c>EtcdSplit</c>, and the errors of
-    /// nodes and servers that do not answer.
+    /// <c>WatchdogArmed</c>, <c>SeveralServersWrite</c>, <c>PostgresUnknown</c>, <c>NewestDataUnclear</c>,
+    /// <c>ServerCannotLead</c>, <c>EtcdSplit</c>, and the errors of nodes and servers that do not answer.
     /// </exception>
     public static Task<DrPlan> MakeAsync(
-        DeploymentSession deployment, string snapshot, bool force, CancellationToken cancellation)
+        DeploymentSession deployment, string snapshot, bool force, string? leader, CancellationToken cancellation)
     {
-        var request = new EtcdRestoreRequest(snapshot, force);
+        var request = new EtcdRestoreRequest(snapshot, force) { Leader = leader };
         return MakeAsync(deployment, request, RunIdentity.NewId(Clock.Now), cancellation);
     }
 
@@ -65,6 +66,7 @@ public static class EtcdRestorePlan
         DeploymentSession deployment, DeploymentState state, EtcdRestoreRequest request, CancellationToken cancellation)
     {
         var run = RunIdentity.NewId(Clock.Now);
+        state = await RestoreLeader.MeasureAsync(deployment, state, cancellation).ConfigureAwait(false);
         var snapshot = await SnapshotToRestore.CheckAsync(request.Snapshot, request.Force, cancellation)
             .ConfigureAwait(false);
         var facts = await EtcdRestoreFacts.ReadAsync(deployment, state, snapshot, run, cancellation)
@@ -79,7 +81,8 @@ public static class EtcdRestorePlan
     {
         _ = deployment.Etcd;
         var parts = StateParts.Etcd | PatroniUnit.PartsFor(deployment);
-        return await ReadNodeSettings.WithStateAsync(deployment, parts, cancellation).ConfigureAwait(false);
+        var state = await ReadNodeSettings.WithStateAsync(deployment, parts, cancellation).ConfigureAwait(false);
+        return await RestoreLeader.MeasureAsync(deployment, state, cancellation).ConfigureAwait(false);
     }
 
     /// <summary>Refuses a restore that cannot succeed, or lists its steps.</summary>
@@ -95,7 +98,7 @@ public static class EtcdRestorePlan
         state.RequireOneUsedEtcdCluster("Planning the restore of etcd");
         RequireAgreements(state, content, request.Force);
         var patronis = Array.ConvertAll(units, unit => unit.In(state));
-        SnapshotFit.Require(deployment, content, patronis, request.Force);
+        SnapshotFit.Require(deployment, content, RestoreLeader.WithDatabases(state, patronis), request.Force);
         Array.ForEach(members, member => SnapshotFit.RequireReadable(content, member.Node.Name, member.ToolVersion));
         if (!request.Force)
         {
@@ -104,16 +107,20 @@ public static class EtcdRestorePlan
 
         // A mistyped password fits no snapshot either. So the running etcd is heard before the snapshot is blamed.
         facts.Access.Require(file, "Restore-EtcdSnapshot");
-        var first = !request.Force && facts.DeletionRefused is { } refusal ? throw refusal : First(state, patronis);
+        var leader = !request.Force && facts.DeletionRefused is { } refusal
+            ? throw refusal
+            : RestoreLeader.Choose(state, patronis, request.Leader);
+        var first = leader?.In(patronis);
         var own = state.Topology.Patroni is { } settings ? DcsKeys.Folder(settings) : null;
         var others = OtherClusters.Loss(own, content.Patroni.Select(scope => scope.Path), facts.Keys);
-        var losses = string.Join("; ", new[] { Loss(patronis, first), others }.OfType<string>());
+        var losses = string.Join("; ", new[] { leader?.Loses, others }.OfType<string>());
         var steps = Steps(deployment, run, file, content, members, patronis, first);
-        return new PlanDraft($"Restore etcd from {Path.GetFileName(file.Path)}", [.. steps])
+        var draft = new PlanDraft($"Restore etcd from {Path.GetFileName(file.Path)}", [.. steps])
         {
             Loses = losses.Length > 0 ? losses : null,
             Observed = [.. ObserveSnapshot(own, file, content), .. ObserveNodes(state, members, patronis, first)],
         };
+        return leader?.AddTo(draft, state) ?? draft;
     }
 
     /// <summary>The procedure: all steps, in order.</summary>
@@ -157,7 +164,7 @@ public static class EtcdRestorePlan
             // 4. Replace the frozen Patroni processes: the primary first. It becomes the leader again.
             first is null ? null : VerifyPrimaryUnchanged.Plan("primary-unmoved", first, patronis),
             first is null ? null : DeleteLeaderKey.Plan(nodes[0], LeaderKey(deployment), first.Node.Name),
-            .. primaryFirst.Select(patroni => ReplacePatroni.Plan(patroni, leads: patroni == first)),
+            .. primaryFirst.Select(patroni => ReplacePatroni.Plan(patroni, leads: patroni == first, nodes[0])),
             first is null ? null : CommitTestMessage.Plan(servers, deployment.Topology.Postgres!, run),
 
             // 5. Clean up. The old data stays.
@@ -178,50 +185,9 @@ public static class EtcdRestorePlan
         state.With(state.Descriptions with { Snapshot = snapshot }).Drift.Require(new(running, Backup: recorded));
     }
 
-    /// <summary>Chooses the server that will be the primary; null if there is no Patroni.</summary>
-    /// <exception cref="DrException">
-    /// <c>SeveralServersWrite</c>, <c>ServerStarting</c>, <c>PostgresUnknown</c>.
-    /// </exception>
-    internal static PatroniToReplace? First(
-        DeploymentState state, PatroniToReplace[] patronis, params IEnumerable<string> fenced)
-    {
-        if (patronis.Length == 0)
-        {
-            return null;
-        }
-
-        if (state.RequireAtMostOnePrimary(fenced) is { } primary)
-        {
-            return patronis.First(patroni => patroni.Node.Name == primary.Name);
-        }
-
-        if (Array.Find(patronis, patroni => patroni.IsStarting) is { } starting)
-        {
-            throw EtcdRestoreErrors.ServerStarting(starting);
-        }
-
-        // No server takes writes any more. The one with the newest data has everything that the others have.
-        return patronis.Where(patroni => patroni.SystemIdentifier is not null)
-            .OrderByDescending(patroni => patroni.Timeline)
-            .ThenByDescending(patroni => patroni.Position)
-            .FirstOrDefault() ?? throw EtcdRestoreErrors.PostgresUnknown();
-    }
-
     /// <summary>The key in etcd that names Patroni's leader.</summary>
     internal static string LeaderKey(DeploymentSession deployment) =>
         $"{DcsKeys.Folder(deployment.Patroni.Settings)}/leader";
-
-    /// <summary>
-    /// The commits that may be lost; null if a server takes writes. If none does, the last commits may be only on a
-    /// server that does not answer.
-    /// </summary>
-    internal static string? Loss(PatroniToReplace[] patronis, PatroniToReplace? first)
-    {
-        var silent = first is { IsWritable: false } ? patronis.Where(patroni => patroni.SystemIdentifier is null) : [];
-        var losses = silent.Select(patroni => $"{patroni.Node.Name} {patroni.Evidence}: "
-            + $"its commits that {first!.Node.Name} has not received may be lost").ToList();
-        return losses.Count == 0 ? null : string.Join("; ", losses);
-    }
 
     /// <summary>The state of the nodes, as the plan shows it.</summary>
     internal static IEnumerable<DrObservation> ObserveNodes(

@@ -12,6 +12,9 @@ namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 /// </param>
 public sealed record EtcdRestoreRequest(string Snapshot, bool Force) : UndoableRequest
 {
+    /// <summary>The server that the operator has chosen as the primary; null if the plan chooses it.</summary>
+    public string? Leader { get; init; }
+
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         EtcdRestorePlan.MakeAsync(deployment, this, run, cancellation);
@@ -34,5 +37,5 @@ public sealed record EtcdRestoreRequest(string Snapshot, bool Force) : UndoableR
         Task.FromResult(InterruptedRestore.FindLoss(history, found));
 
     internal override CmdletCall? RepeatIfEtcdIsMixed(RunHistory history, Func<string, bool> answers) =>
-        InterruptedRestore.RepeatIfMixed(history, answers, Snapshot, Force, isFresh: false);
+        InterruptedRestore.RepeatIfMixed(history, answers, Snapshot, Force, Leader, isFresh: false);
 }

@@ -39,6 +39,7 @@ internal static class EtcdRestoreUndoPlan
         RequireOldData(undone.Plan, members);
         var state = await ReadDeployment.ForChangeAsync(deployment, PatroniUnit.PartsFor(deployment), cancellation)
             .ConfigureAwait(false);
+        state = await RestoreLeader.MeasureAsync(deployment, state, cancellation).ConfigureAwait(false);
         var units = await PatroniUnit.ReadAsync(deployment, state, cancellation, undone.Dropped).ConfigureAwait(false);
         var patronis = await Task.WhenAll(units.Select(unit => PatroniUnitState.ReadAsync(unit, cancellation)))
             .ConfigureAwait(false);
@@ -46,7 +47,7 @@ internal static class EtcdRestoreUndoPlan
         draft = draft with
         {
             Steps = [.. VerifyMembersFenced.BeforeUndo(deployment, undone, found), .. draft.Steps],
-            Loses = InterruptedRestore.FindLoss(undone, found)?.Text,
+            Loses = InterruptedRestore.FindLoss(undone, found)?.Text ?? draft.Loses,
         };
         return draft.ToUndoPlan(deployment, run, undone.Plan);
     }
@@ -76,17 +77,22 @@ internal static class EtcdRestoreUndoPlan
         var isNeeded = isSwapped
             || Array.Exists(patronis, one => one.IsHeld)
             || Array.Exists(members, member => member.WasStopped);
-        var first = isNeeded
-            ? EtcdRestorePlan.First(state, [.. patronis.Select(one => one.Patroni)], undone.Dropped)
-            : null;
+        var servers = Array.ConvertAll(patronis, one => one.Patroni);
+        var chosen = state.Writers.Count == 0 ? InterruptedRestore.ChosenLeader(undone) : null;
+        var leader = isNeeded ? RestoreLeader.Choose(state, servers, chosen, undone.Dropped) : null;
+        var first = leader?.In(servers);
         DrPlanStep[] steps =
         [
             .. isSwapped
-                ? SwapBack(deployment, run, members, [.. patronis.Select(one => one.Patroni)], first)
+                ? SwapBack(deployment, run, members, servers, first)
                 : StartAgain(deployment, run, members, patronis, first),
             .. members.Select(member => DeleteLeftovers.Plan(member, undone.Plan.Id)),
         ];
-        return PlanDraft.Undoing(undone.Plan, steps) with { Observed = [.. Observe(undone, members, patronis, first)] };
+        return PlanDraft.Undoing(undone.Plan, steps) with
+        {
+            Loses = leader?.Loses,
+            Observed = [.. Observe(undone, members, patronis, first)],
+        };
     }
 
     private static void RequireOldData(DrPlan undone, MemberToPutBack[] members)
@@ -124,7 +130,7 @@ internal static class EtcdRestoreUndoPlan
             // 3. Replace the frozen Patroni processes: the primary first. It becomes the leader again.
             first is null ? null : VerifyPrimaryUnchanged.Plan("primary-unmoved", first, primaryLast),
             first is null ? null : DeleteLeader(deployment, nodes[0], first),
-            .. primaryFirst.Select(patroni => ReplacePatroni.Plan(patroni, leads: patroni == first)),
+            .. primaryFirst.Select(patroni => ReplacePatroni.Plan(patroni, leads: patroni == first, nodes[0])),
             first is null ? null : CommitTestMessage.Plan(servers, deployment.Topology.Postgres!, run),
         ];
         return steps.OfType<DrPlanStep>();

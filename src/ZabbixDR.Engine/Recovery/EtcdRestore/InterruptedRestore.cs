@@ -26,11 +26,21 @@ internal static class InterruptedRestore
             ? new($"not known: the commits of {primary} that no standby has", ExceedsConsent: true)
             : null;
 
+    /// <summary>The server that the operator has chosen. That holds until a Patroni may have led.</summary>
+    public static string? ChosenLeader(RunHistory history) => history.Plan.Request switch
+    {
+        _ when history.Plan.Steps.OfType<ReplacePatroni>().Any(history.HasBegun) => null,
+        EtcdRestoreRequest restore => restore.Leader,
+        EtcdFreshRequest fresh => fresh.Leader,
+        _ => null,
+    };
+
     /// <inheritdoc cref="Runs.Plans.RecoveryRequest.RepeatIfEtcdIsMixed"/>
     public static CmdletCall? RepeatIfMixed(
-        RunHistory history, Func<string, bool> answers, string? snapshot, bool force, bool isFresh) =>
+        RunHistory history, Func<string, bool> answers, string? snapshot, bool force, string? leader, bool isFresh) =>
         IsMixed(history, answers)
             ? new CmdletCall("Restore-EtcdSnapshot").On(snapshot).With("Fresh", isFresh).With("Force", force)
+                .With("Leader", leader)
             : null;
 
     private static bool IsMixed(RunHistory history, Func<string, bool> answers)

@@ -22,7 +22,7 @@ internal static partial class FaultPatterns
         _ when LimitReached().IsMatch(line) => FaultKind.LimitReached,
         _ when WalRemoved().IsMatch(line) => FaultKind.WalRemoved,
         _ when Diverged().IsMatch(line) => FaultKind.Diverged,
-        _ when DataDamaged().IsMatch(line) => FaultKind.DataDamaged,
+        _ when DataDamaged().IsMatch(line) || EtcdDataDamaged().IsMatch(line) => FaultKind.DataDamaged,
         _ when Connection().IsMatch(line) => FaultKind.Connection,
 
         // Each standby in a list of hosts is read-only. If another host has failed, that failure is the cause.
@@ -109,11 +109,21 @@ internal static partial class FaultPatterns
 
     [GeneratedRegex(
         "(FATAL|PANIC): .*(invalid page in block|could not (read block|locate .*checkpoint)|control file|pg_control"
-        + "|could not find redo location|relation mapping file|is not a valid data directory)|system ID is invalid"
-        + "|has already been bootstrapped"
-        + "|(FATAL|PANIC|panic): .*(crc mismatch|invalid database|checksum error|corrupt|snap|WAL|wal|[Bb]ackend|page)"
-        + "(?<!(FATAL|PANIC):  .*)")]
+        + "|could not find redo location|relation mapping file|is not a valid data directory)|system ID is invalid")]
     private static partial Regex DataDamaged();
+
+    // The panics of bbolt 1.3 and 1.4, and the fatal errors of etcd 3.4 to 3.6 while it loads its database, WAL and
+    // snapshots. etcd 3.4 has the level C for them. The same messages also report what the host has refused.
+    // bbolt maps its file into memory, so a truncated one causes a fault. PostgreSQL has two spaces after a level.
+    [GeneratedRegex(
+        "has already been bootstrapped|unexpected fault address"
+        + "|^(?!.*((FATAL|PANIC):  |permission denied|read-only file|too many open|cannot allocate|already locked"
+        + @"|conflicting environment)).*((FATAL|PANIC|panic):| C \|) .*"
+        + "(invalid database|checksum error|version mismatch|file size too small|[Pp]age|pg[iI]d|bucket|zero-length"
+        + "|inode overflow|leading element count|expected (branch|leaf) node|in bbolt"
+        + "|crc mismatch|corrupt|snap|WAL|wal|[Bb]ackend|unmarshal|unexpected number of key|data inconsistency"
+        + @"|\d\)? is out of range \[|recovery store|restore (KV|alarm|mvcc|v2))")]
+    private static partial Regex EtcdDataDamaged();
 
     // libpq has other words for a broken connection with TLS than without (fe-secure-openssl.c, fe-secure.c).
     [GeneratedRegex(

@@ -11,6 +11,7 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
 {
     private const int Longest = 600;
     private const int MostUnread = 3;
+    private const int TopOfTrace = 8;
 
     // Patroni can do without a callback, pg_rewind or one replica method. Without these programs, it starts no server.
     private const string ServerProgram =
@@ -82,7 +83,7 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
 
     private static ServiceError? Find(IReadOnlyList<string> log, TimeSpan? within)
     {
-        log = [.. Dated(log)];
+        log = [.. Dated(WithPlaceOfPanic(log))];
         var lines = WithInfoFiles(WithoutOptionalLogins(log).Where(line => !IsNoise(line))).ToList();
         lines = [.. lines.Select((line, index) => index > 0 ? WithSilentLogin(lines[index - 1], line) : line)];
         var age = AgeAmong(lines);
@@ -126,6 +127,13 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
             yield return !own.Success && OfServerProgram().IsMatch(line) ? time + line : line;
         }
     }
+
+    // bbolt trusts the offsets in its pages. Damaged ones cause a panic of Go, whose place only the stack trace names.
+    private static IEnumerable<string> WithPlaceOfPanic(IReadOnlyList<string> log) => log.Select((line, index) =>
+        line.Contains("panic: runtime error", StringComparison.Ordinal)
+        && log.Skip(index).Take(TopOfTrace).Any(frame => frame.Contains("go.etcd.io/bbolt", StringComparison.Ordinal))
+            ? $"{line} (in bbolt, which reads etcd's database)"
+            : line);
 
     // If etcd refuses Patroni's login while it asks for the members, Patroni logs no error (dcs/etcd.py).
     private static string WithSilentLogin(string before, string line) =>

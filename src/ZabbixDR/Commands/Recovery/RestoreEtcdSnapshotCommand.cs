@@ -24,8 +24,12 @@ namespace ZabbixDR.Commands.Recovery;
 /// EtcdPermissionDenied).</item>
 /// <item>Every member has its unit, its data directory, the etcd tool (EtcdToolMissing) and enough disk space
 /// (EtcdRoomMissing).</item>
-/// <item>It is clear which PostgreSQL server accepts writes (SeveralServersWrite, PostgresUnknown).</item>
+/// <item>It is clear which PostgreSQL server accepts writes, or has the newest data (SeveralServersWrite,
+/// PostgresUnknown, NewestDataUnclear).</item>
 /// </list>
+/// <para>After a reboot without etcd, Patroni starts no PostgreSQL. The command then measures where the WAL of each
+/// server ends, compares that with the WAL archive, and makes the server with the newest data the primary. If these
+/// sources disagree, it refuses and names the difference. Then choose the server with -Leader.</para>
 /// <para>PostgreSQL continues to run. Patroni is frozen meanwhile, and answers no health checks. A load balancer that
 /// uses them, such as HAProxy, sends no connections to the primary for that time. The old data of etcd stays in the
 /// data directory as member.before-RUN. how-it-works.md explains the steps (see about_ZabbixDR_Recovery).</para>
@@ -119,6 +123,16 @@ public sealed class RestoreEtcdSnapshotCommand : RunCmdlet
     [Parameter]
     public SwitchParameter Force { get; set; }
 
+    /// <summary>
+    /// The server that becomes the primary if none accepts writes, even without proof that it has the newest data.
+    /// Commits that only other servers have are lost. Default: the server with the newest data.
+    /// </summary>
+    [Parameter]
+    [TargetName(TargetKind.Node)]
+    [ArgumentCompleter(typeof(NodeCompleter))]
+    [ValidateNotNullOrEmpty]
+    public string? Leader { get; set; }
+
     /// <inheritdoc/>
     protected override bool TakesOneInput => true;
 
@@ -137,8 +151,8 @@ public sealed class RestoreEtcdSnapshotCommand : RunCmdlet
         }
 
         var plan = Fresh
-            ? await EtcdFreshPlan.MakeAsync(Deployment, file, Force, cancellation)
-            : await EtcdRestorePlan.MakeAsync(Deployment, file!, Force, cancellation);
+            ? await EtcdFreshPlan.MakeAsync(Deployment, file, Force, Leader, cancellation)
+            : await EtcdRestorePlan.MakeAsync(Deployment, file!, Force, Leader, cancellation);
         await RunPlanAsync(plan, details: null, cancellation);
     }
 

@@ -207,9 +207,12 @@ public sealed class EtcdRestorePlanTests
         Elapsed = TimeSpan.Zero,
     };
 
-    internal static PlanDraft Restore(DeploymentState state, bool force = false, string database = Database) =>
-        EtcdRestorePlan.Draft(
-            Session, state.Only(Parts), new(s_file, Content(database), s_members, s_units), new("", force), Run);
+    internal static PlanDraft Restore(
+        DeploymentState state, bool force = false, string database = Database, string? leader = null)
+    {
+        var facts = new EtcdRestoreFacts(s_file, Content(database), s_members, s_units);
+        return EtcdRestorePlan.Draft(Session, state.Only(Parts), facts, new("", force) { Leader = leader }, Run);
+    }
 
     internal static PlanDraft Fresh(
         DeploymentState state, bool force = false, Func<EtcdFreshFacts, EtcdFreshFacts>? change = null)

@@ -69,13 +69,13 @@ internal static class EtcdRestoreErrors
         $"Wait until it has started. If it does not start, stop {server.Unit} there. "
             + "Another server then becomes the primary, and changes that only this one has may be lost.");
 
-    /// <error>No PostgreSQL answers, so the server with the newest data is unknown.</error>
+    /// <error>No PostgreSQL answers, and the data of no server can be read.</error>
     public static DrException PostgresUnknown() => DrException.Of(
         DrErrorKind.Precondition,
         null,
         "Choosing the primary",
-        "no PostgreSQL answers, so the server with the newest data is not known",
-        "Check the PostgreSQL nodes first. While etcd is down, Patroni keeps PostgreSQL running as a standby.");
+        "no PostgreSQL answers, and the control file of no server can be read",
+        "Check that the servers' disks are mounted. If their data is lost too, Get-DrScenario names the recovery.");
 
     /// <summary>The error if another server has become the primary since the plan was made.</summary>
     /// <param name="first">The primary of the plan.</param>
