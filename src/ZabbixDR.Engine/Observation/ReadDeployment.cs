@@ -63,7 +63,9 @@ public static class ReadDeployment
             return state;
         }
 
-        var away = state.Nodes.Where(node => node.State != NodeState.Reachable).Select(node => node.Name);
+        var away = state.WasRead(StateParts.Nodes)
+            ? state.Nodes.Where(node => node.State != NodeState.Reachable).Select(node => node.Name)
+            : state.Servers.Where(server => server.Postgres.Unknown is { IsAway: true }).Select(server => server.Name);
         var found = RunLeftovers.Unread(deployment.Topology) with { Silent = [.. away] };
         found = await ReadServerData.AddAsync(deployment, found, deployment.Limits().Longer, cancellation)
             .ConfigureAwait(false);

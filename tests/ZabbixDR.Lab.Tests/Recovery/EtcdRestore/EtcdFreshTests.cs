@@ -84,6 +84,31 @@ public sealed class EtcdFreshTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task After_a_reboot_without_etcd_the_server_with_the_newest_data_leads()
+    {
+        var snapshot = Save();
+        await Lab.QueryAsync(_leader, "zabbix", "CREATE TABLE before_reboot AS SELECT generate_series(1, 100)");
+        try
+        {
+            await DestroyAsync();
+            await Task.WhenAll(Servers.Select(server => Lab.KillAsync(server)));
+            await Task.WhenAll(Servers.Select(server => Lab.StartAsync(server)));
+
+            var scenario = Assert.Single(_fixture.Session.Run("Get-DrScenario").Require().As<DrScenario>());
+            _fixture.Session.Run($"param($s) $s | {scenario.Next} -Confirm:$false", snapshot).Require();
+
+            Assert.Contains($"{_leader} has the newest data", scenario.Loses, StringComparison.Ordinal);
+            await IsFreshAsync();
+            Assert.Equal("100", await Lab.QueryAsync(_leader, "zabbix", "SELECT count(*) FROM before_reboot"));
+        }
+        finally
+        {
+            await Lab.ResetAsync();
+        }
+    }
+
+    [Fact]
     public async Task Keys_of_others_and_a_snapshot_with_older_users_are_refused_with_nothing_changed()
     {
         var snapshot = Save();
