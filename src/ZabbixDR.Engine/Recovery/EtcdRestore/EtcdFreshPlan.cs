@@ -103,7 +103,7 @@ public static class EtcdFreshPlan
                 .. EtcdRestorePlan.ObserveNodes(state, members, patronis, first),
             ],
         };
-        return leader.AddTo(draft, state);
+        return leader.AddTo(draft, state.Leftovers);
     }
 
     /// <summary>The procedure: all steps, in order.</summary>

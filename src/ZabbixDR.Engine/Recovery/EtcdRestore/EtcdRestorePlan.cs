@@ -120,7 +120,7 @@ public static class EtcdRestorePlan
             Loses = losses.Length > 0 ? losses : null,
             Observed = [.. ObserveSnapshot(own, file, content), .. ObserveNodes(state, members, patronis, first)],
         };
-        return leader?.AddTo(draft, state) ?? draft;
+        return leader?.AddTo(draft, state.Leftovers) ?? draft;
     }
 
     /// <summary>The procedure: all steps, in order.</summary>

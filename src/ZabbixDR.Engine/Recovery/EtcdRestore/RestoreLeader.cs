@@ -97,11 +97,11 @@ internal sealed record RestoreLeader(string Name, NewestData? Measured = null)
     public PatroniToReplace In(IEnumerable<PatroniToReplace> patronis) => patronis.First(one => one.Node.Name == Name);
 
     /// <summary>Adds this choice to a plan that was made for its server.</summary>
-    public PlanDraft AddTo(PlanDraft draft, DeploymentState state) => Measured is null ? draft : draft with
+    public PlanDraft AddTo(PlanDraft draft, RunLeftovers found) => Measured is null ? draft : draft with
     {
         Title = $"{draft.Title}, and make {Name} the primary",
         Steps = Doubt is null ? [.. draft.Steps.SelectMany(WithVerification)] : draft.Steps,
-        Observed = [.. draft.Observed, .. state.Leftovers.Servers.Select(Observe)],
+        Observed = [.. draft.Observed, .. found.Servers.Select(Observe)],
     };
 
     // Once every Patroni is frozen, no server can write more.
