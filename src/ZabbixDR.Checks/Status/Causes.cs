@@ -29,6 +29,7 @@ internal static class Causes
     public static string? Of(string node, ServiceReading service) => service switch
     {
         { Suspended: { } process } => $"the process {process} of {service.Unit} on {node} is suspended by a signal",
+        { ActiveState: "deactivating", IsLooping: false } => $"{service.Unit} on {node} is stopping",
         { ActiveState: "inactive", Error.Value: not { IsSpecific: true } } => $"{service.Unit} on {node} is stopped",
         { Error.Value: { } error } => $"{service.Unit} on {node} logs: {error.Line}",
         { EarlierError: { } error } => $"{service.Unit} on {node} has logged earlier: {error.Line}",

@@ -31,6 +31,7 @@ public static class JudgeScenario
         LostQuorum.Late,
         NotKnown,
         OutOfSight,
+        StoppedServers.Late,
         BlockedServices.Judge,
         StoppedServers.Judge,
         LostData.Judge,

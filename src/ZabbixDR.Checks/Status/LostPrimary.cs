@@ -128,7 +128,7 @@ internal static class LostPrimary
             };
         }
 
-        return scenario with
+        scenario = scenario with
         {
             Alone = obstacle is null
                 ? $"nothing more: Patroni should have promoted {next} by now"
@@ -137,6 +137,7 @@ internal static class LostPrimary
             Next = NextCommand.Failover(candidate, []),
             Note = NoteOn(candidate),
         };
+        return LaterArchive.Recover(now, next.Name, scenario) ?? scenario;
     }
 
     private static ScenarioDraft? WaitsForArchive(Situation now, FailoverCandidate candidate, ScenarioDraft scenario)

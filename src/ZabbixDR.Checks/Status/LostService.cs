@@ -129,6 +129,11 @@ internal static class LostService
         return service switch
         {
             { ActiveState: "inactive" } => scenario with { Decision = remedy, Next = Systemctl("start") },
+            { ActiveState: "deactivating", IsLooping: false } when remedy is null => scenario with
+            {
+                Alone = $"{service.Unit} stops, at the latest when its TimeoutStopSec is over",
+                Next = NextCommand.Watch,
+            },
             { ActiveState: "failed" } => scenario with
             {
                 Decision = remedy ?? $"If it fails again, find the cause on {node}: journalctl -u {service.Unit}",

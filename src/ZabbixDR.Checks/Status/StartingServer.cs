@@ -42,14 +42,18 @@ internal static class StartingServer
         }
 
         var service = ServiceOf(state, server);
+        var idle = $"{server} has neither copied data nor replayed WAL in {ServerProgress.WatchedSeconds} s";
         return scenario with
         {
-            Alone = service?.Progress is null
-                ? $"not known: the progress of {server} could not be read"
-                : $"probably nothing: {server} has neither copied data nor replayed WAL in "
-                    + $"{ServerProgress.WatchedSeconds} s",
+            Alone = service switch
+            {
+                not { Progress: not null } => $"not known: the progress of {server} could not be read",
+                { Error.Value: null } when state.MemberOf(server)?.State == PatroniState.CreatingReplica =>
+                    $"not known: {idle}, but pg_basebackup first waits for a checkpoint on the primary",
+                _ => $"probably nothing: {idle}",
+            },
             Decision = scenario.Cause is null
-                ? $"Read PostgreSQL's log on {server}: no cause is known."
+                ? $"Read the logs of Patroni and PostgreSQL on {server}: no cause is known."
                 : "Correct the cause. If it is a connection, check the port, and the service at its other end.",
             Next = service is null
                 ? NextCommand.TestNode(server.Name)

@@ -9,13 +9,54 @@ internal static class StoppedServers
     public static ScenarioDraft? Judge(Situation now)
     {
         var state = now.State;
-        if (state.Writers.Count > 0 || NewestData.Of(state) is not { Server: { RunsPatroni: false } server } newest
-            || (state.Etcd.HasQuorum is not true && now.LostSites.Count == 0) || IsSettled(now, newest)
-            || !state.Has(server.Name, NodeRole.Postgres))
+        if (state.Writers.Count > 0 || NewestData.Of(state) is not { } newest
+            || (state.Etcd.HasQuorum is not true && now.LostSites.Count == 0)
+            || !state.Has(newest.Server.Name, NodeRole.Postgres))
         {
             return null;
         }
 
+        if (newest.Server.RunsPatroni)
+        {
+            return WaitForNewest(now, newest);
+        }
+
+        return IsSettled(now, newest) ? null : StartNewest(now, newest);
+    }
+
+    /// <summary>The servers' WAL was not read in time. Their roles alone do not show which has every commit.</summary>
+    public static ScenarioDraft? Late(Situation now) =>
+        now.State is { Writers: [], Leftovers: { Servers: [], Failures: [{ IsLate: true } late, ..] } }
+        && now.Servers.Count > 0
+            ? now.Scenario("The database has no primary, and its servers were not read in time", "not known", "") with
+            {
+                Loses = "not known",
+                Cause = late.Finding,
+                Decision = "Start no Patroni before it is known which server has the newest data.",
+                Next = NextCommand.AskAgain,
+            }
+            : null;
+
+    /// <summary>Adds the measured WAL to a scenario that goes by Patroni's rules, with its differences.</summary>
+    public static ScenarioDraft WithMeasuredWal(Situation now, FailoverCandidate candidate, ScenarioDraft scenario)
+    {
+        var difference = candidate.Loss.Difference;
+        var servers = now.State.Leftovers.Servers
+            .Where(one => one.Control.Value is not null && (one.Status is null || difference is not null));
+        var decision = $"{candidate.Next} may lack commits: {difference}. If a server has them, start that one first.";
+        return scenario with
+        {
+            Evidence = [.. scenario.Evidence, .. servers.Select(NewestData.Describe)],
+            Decision = difference is null ? scenario.Decision : $"{decision} {scenario.Decision}".TrimEnd(),
+        };
+    }
+
+    public static string DecideOn(IEnumerable<string> silent) =>
+        $"Switch {string.Join(", ", silent)} on again: it may have newer data. Or make sure that it stays off.";
+
+    private static ScenarioDraft StartNewest(Situation now, NewestData newest)
+    {
+        var (state, server) = (now.State, newest.Server);
         var silent = now.SilentServers.Select(node => node.Name).ToList();
         var isVouchedFor = now.Candidate is { Loss.IsPossible: false } known && known.Next.Name == server.Name;
         var unseen = silent is [] || isVouchedFor ? null : $"{string.Join(", ", silent)} may have newer data";
@@ -40,54 +81,35 @@ internal static class StoppedServers
             : $"Choose the server whose data the cluster keeps: {newest.Doubt}. Copy the data directories of the "
                 + $"others first. The command chooses {server.Name}.";
         var isBlocked = state.Leftovers.BlockOn(server.Name, NodeRole.Postgres) is not null;
-        var needsArchive = !isBlocked && IsOldImageOfPrimary(state, server);
-        string?[] decisions =
-            [unseen is null ? null : DecideOn(silent), choice, needsArchive ? null : scenario.Decision];
-        scenario = scenario with
+        scenario = isBlocked
+            ? scenario with { Next = NextCommand.Unblock(silent).With("Node", server.Name).With("Force") }
+            : LaterArchive.Recover(now, server.Name, scenario) ?? scenario;
+        string?[] decisions = [unseen is null ? null : DecideOn(silent), choice, scenario.Decision];
+        return scenario with
         {
             Decision = string.Join(' ', decisions.OfType<string>()) is { Length: > 0 } all ? all : null,
         };
-        if (isBlocked)
+    }
+
+    // Patroni needs some seconds before it answers. A server with older data that is started or promoted meanwhile
+    // would lead, and Patroni would then rewind the newest one.
+    private static ScenarioDraft? WaitForNewest(Situation now, NewestData newest)
+    {
+        var (state, server) = (now.State, newest.Server);
+        var isOlder = now.Candidate is { Obstacle: not null } next && next.LacksCommitsOf(server, state);
+        if (!isOlder || !LostService.IsNew(state, server.Name, NodeRole.Postgres))
         {
-            return scenario with { Next = NextCommand.Unblock(silent).With("Node", server.Name).With("Force") };
+            return null;
         }
 
-        return needsArchive ? RecoverFromArchive(now, server, scenario) : scenario;
-    }
-
-    /// <summary>Adds the measured WAL to a scenario that goes by Patroni's rules, with its differences.</summary>
-    public static ScenarioDraft WithMeasuredWal(Situation now, FailoverCandidate candidate, ScenarioDraft scenario)
-    {
-        var difference = candidate.Loss.Difference;
-        var servers = now.State.Leftovers.Servers
-            .Where(one => one.Control.Value is not null && (one.Status is null || difference is not null));
-        var decision = $"{candidate.Next} may lack commits: {difference}. If a server has them, start that one first.";
+        var loses = newest.Loses ?? $"nothing that {server.Name} has, if it starts";
+        var scenario = LostService.Joining(server.Name, now.Scenario("The database has no primary", "", loses));
         return scenario with
         {
-            Evidence = [.. scenario.Evidence, .. servers.Select(NewestData.Describe)],
-            Decision = difference is null ? scenario.Decision : $"{decision} {scenario.Decision}".TrimEnd(),
+            Since = now.LastWrite,
+            Evidence = [.. scenario.Evidence, .. state.Leftovers.Servers.Select(NewestData.Describe)],
+            Note = $"Start or promote no other server meanwhile: {server.Name} has newer data.",
         };
-    }
-
-    public static string DecideOn(IEnumerable<string> silent) =>
-        $"Switch {string.Join(", ", silent)} on again: it may have newer data. Or make sure that it stays off.";
-
-    // Patroni first runs the crash recovery of a former primary. That writes a checkpoint where the archive has other
-    // records, so the server can no longer replay the archive (Ha.recover in patroni/ha.py).
-    private static bool IsOldImageOfPrimary(DeploymentState state, ServerData server) =>
-        state.Etcd.HasQuorum is true && server is { WasPrimary: true, Wal: { } own }
-        && state.Leftovers.Archive.Value is { } archived && archived.Position > own.Position && !own.Covers(archived)
-        && archived.Timeline >= own.Timeline && archived.Timeline <= Math.Max(own.Timeline, state.Keys?.Timeline ?? 0);
-
-    private static ScenarioDraft RecoverFromArchive(Situation now, ServerData server, ScenarioDraft scenario)
-    {
-        scenario = scenario with
-        {
-            Loses = "what was not archived; the old data is kept",
-            Next = NextCommand.RecoverLatest(server.Name, now.Fenced),
-            Note = $"Do not start Patroni on {server.Name}: it would not replay the archive. The command does.",
-        };
-        return StoppedPgBackRest.Before(now.State, scenario) ?? scenario;
     }
 
     // The usual rules go by etcd. They hold where the files agree with it, and where a Patroni is in the race already.

@@ -9,11 +9,14 @@ internal static class WrongClock
     {
         var state = now.State;
         var clocks = Clocks(state);
-        if (AgreeWithEachOther(clocks) || clocks.Find(one => IsWrong(one.Skew)) is not ({ } node, var skew))
+        if (AgreeWithEachOther(clocks) || (clocks.Count < 2 && !clocks.Exists(one => IsWrong(one.Skew))))
         {
             return null;
         }
 
+        // Two servers may disagree although each is close enough to this machine.
+        var (node, skew) = clocks.Where(one => IsWrong(one.Skew))
+            .DefaultIfEmpty(clocks.MaxBy(one => one.Skew.Duration())).First();
         var host = node == state.Primary?.Name ? $"the primary {node}" : node;
         return now.Scenario($"The clock of {host} is {Describe(skew)}", "nothing", now.LossNow()) with
         {

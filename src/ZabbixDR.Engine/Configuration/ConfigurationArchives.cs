@@ -229,7 +229,7 @@ public sealed class ConfigurationArchives
         {
             foreach (var (node, history) in histories)
             {
-                history.Consider(file.FullName, manifest?.Find(node));
+                history.Consider(file.FullName, manifest?.Find(node), manifest?.FormatVersion >= 3);
             }
 
             if (histories.Values.All(history => history.IsFinal))

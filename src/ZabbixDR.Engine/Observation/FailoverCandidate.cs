@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Patroni.Promotion;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Observation;
@@ -32,6 +33,7 @@ internal sealed record FailoverCandidate(
     public static FailoverCandidate? Among(DeploymentState state, IReadOnlyCollection<ServerReading> left) => left
         .Select(server => Of(state, server, left))
         .OrderBy(one => one.Obstacles.Count > 0 ? one.Obstacles[0].Kind : (ObstacleKind?)null)
+        .ThenBy(one => state.Leftovers.Servers.Any(other => one.LacksCommitsOf(other, state)))
         .ThenBy(one => one.Loss.IsPossible switch { false => 0, null => 1, true => 2 })
         .ThenByDescending(one => one.Unfit is not null || one.Unproven is not null)
         .FirstOrDefault();
@@ -56,6 +58,11 @@ internal sealed record FailoverCandidate(
             Unproven = server.Software.Unknown ?? primary?.Unknown,
         };
     }
+
+    /// <summary>Whether the measured WAL of another server has later commits.</summary>
+    public bool LacksCommitsOf(ServerData other, DeploymentState state) =>
+        state.Leftovers.Servers.FirstOrDefault(one => one.Name == Next.Name)?.Wal is { } own
+        && other.Wal is { } theirs && !own.Covers(theirs) && theirs.Covers(own);
 
     public bool Has(ObstacleKind kind) => Obstacles.Any(obstacle => obstacle.Kind == kind);
 }

@@ -46,7 +46,7 @@ internal sealed record NewestData(ServerData Server, IReadOnlyList<WalFinding> F
     public static List<WalFinding> Differences(DeploymentState state, string server) =>
         !state.Leftovers.Writers.Any() && state.Leftovers.Servers.FirstOrDefault(one => one.Name == server) is { } data
             ? [.. WalSources.Of(state.Leftovers, state.Keys).Against(data)
-                .Where(one => one.Kind is not (WalFindingKind.Unread or WalFindingKind.Unproven))]
+                .Where(one => one.IsOfUnmeasured || one.Kind is not (WalFindingKind.Unread or WalFindingKind.Unproven))]
             : [];
 
     public static string Describe(ServerData server)

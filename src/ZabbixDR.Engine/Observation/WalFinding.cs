@@ -8,6 +8,9 @@ internal sealed record WalFinding(WalFindingKind Kind, string Text)
     /// <summary>Whether only etcd's leader position shows it. That also counts unconfirmed WAL.</summary>
     public bool IsOfPosition { get; init; }
 
+    /// <summary>Whether a source is ahead of all that is known of the server, whose own WAL was not measured.</summary>
+    public bool IsOfUnmeasured { get; init; }
+
     /// <summary>Joins the reasons; null if there are none.</summary>
     public static string? Join(IEnumerable<WalFinding> findings) =>
         string.Join("; ", findings.Select(one => one.Text)) is { Length: > 0 } text ? text : null;

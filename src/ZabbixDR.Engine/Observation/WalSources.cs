@@ -64,7 +64,7 @@ internal sealed record WalSources(IReadOnlyList<ServerData> Servers, Fact<WalEnd
         return
         [
             .. all.OfType<WalFinding>().Select(one => server.Wal is null && one.Kind == WalFindingKind.Behind
-                ? new WalFinding(kind, server.IsRestored ? restored : server.Unmeasured)
+                ? new WalFinding(kind, server.IsRestored ? restored : server.Unmeasured) { IsOfUnmeasured = true }
                 : one).Distinct(),
         ];
     }

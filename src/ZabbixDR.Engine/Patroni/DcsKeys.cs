@@ -35,6 +35,9 @@ internal sealed record DcsKeys
     /// <summary>The member to which a failover or a switchover was requested.</summary>
     public string? Candidate { get; init; }
 
+    /// <summary>The dynamic configuration, as a JSON object. A stopped Patroni applies it when it starts.</summary>
+    public string? Configuration { get; init; }
+
     /// <summary>The member that has the lock, or that had it last.</summary>
     public string? LastLeader => Leader ?? Sync?.Leader;
 
@@ -60,6 +63,7 @@ internal sealed record DcsKeys
         Timeline = (int?)PatroniWords.Number(LastLine(Json(values, "history")).FirstOrDefault()) + 1,
         SystemIdentifier = values.GetValueOrDefault("initialize") is { Length: > 0 } database ? database : null,
         Candidate = Part(Json(values, "failover"), "member"),
+        Configuration = Json(values, "config") is { ValueKind: JsonValueKind.Object } ? values["config"] : null,
     };
 
     /// <summary>The part of the keys that Patroni's API shows; null if no member could read the DCS.</summary>

@@ -26,6 +26,27 @@ public sealed class StartingServerTests
     }
 
     [Fact]
+    public void A_new_replica_may_be_waiting_for_a_checkpoint() => Assert.Matches(
+        "^not known: .*checkpoint", Judge(new SampleDeployment { StandbyState = "creating replica" }, B, new()).Alone);
+
+    [Fact]
+    public void A_service_that_is_stopping_is_not_blamed_on_its_last_error()
+    {
+        var state = new SampleDeployment { Stopped = [B] }.Logging(B, "ERROR: an old one");
+        state = new(state.Readings with
+        {
+            Nodes = [.. state.Nodes.Select(node => node.Name != B ? node : node with
+            {
+                Services = [.. node.Services.Select(one => one with { ActiveState = "deactivating" })],
+            })],
+        });
+
+        var scenario = JudgeScenario.Of(state);
+
+        Assert.Equal(($"patroni.service on {B} is stopping", "Get-DrStatus -Watch"), (scenario.Cause, scenario.Next));
+    }
+
+    [Fact]
     public void A_standby_whose_rewind_has_failed_is_given_no_time()
     {
         var state = new SampleDeployment { StandbyState = "running", Uptime = TimeSpan.FromSeconds(20) }

@@ -15,6 +15,7 @@ public sealed class StoppedServersTests
 {
     private const string A = SampleDeployment.A;
     private const string B = SampleDeployment.B;
+    private const string Fetches = """{"postgresql": {"recovery_conf": {"restore_command": "cp /wal/%f %p"}}}""";
 
     [Theory]
     [InlineData(Standby, 90, "shut down", 100, B)]
@@ -87,14 +88,52 @@ public sealed class StoppedServersTests
     }
 
     [Theory]
-    [InlineData(Standby, $"ssh {B}.example sudo systemctl start patroni")]
-    [InlineData("in production", $"Restore-PgPointInTime -Latest -Node {B} -Fenced {A}")]
-    public void An_old_image_gets_the_later_WAL_of_the_archive(string state, string next)
+    [InlineData(Standby, Fetches, $"ssh {B}.example sudo systemctl start patroni")]
+    [InlineData(Standby, "{}", $"Restore-PgPointInTime -Latest -Node {B} -Fenced {A}")]
+    [InlineData("in production", Fetches, $"Restore-PgPointInTime -Latest -Node {B} -Fenced {A}")]
+    public void An_old_image_gets_the_later_WAL_of_the_archive(string state, string configuration, string next)
     {
-        var scenario = JudgeWith(new(), new(WalEnd.At(2, new(0x5000028))), Server(B, 60, 0x100, state));
+        var keys = DcsKeys.Parse(new Dictionary<string, string> { ["config"] = configuration });
+
+        var scenario = JudgeWith(keys, new(WalEnd.At(2, new(0x5000028))), Server(B, 60, 0x100, state));
 
         Assert.Equal(next, scenario.Next);
         Assert.Contains("the WAL archive has WAL up to 0/5000028", scenario.Decision, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", 4096, $"Restore-PgPointInTime -Latest -Node {B} -Fenced {A}")]
+    [InlineData("cp /wal/%f %p", 4096, "Invoke-DrFailover -To B -Force")]
+    [InlineData("", 0, "Invoke-DrFailover -To B -Force")]
+    public void A_lagging_standby_is_not_promoted_past_commits_that_only_the_archive_has(
+        string restoreCommand, long archivedLater, string next)
+    {
+        const long End = SampleDeployment.Position - (16 << 20);
+        var sample = new SampleDeployment { Off = [A], Lag = 16 << 20, Config = "\"synchronous_mode\": false" };
+        var standby = Server(B, 60, End) with { Patroni = new("active", 42, false) };
+        var leftovers = new RunLeftovers { Servers = [standby], Archive = new(WalEnd.At(2, new(End + archivedLater))) };
+        var readings = sample.WhereFacts(B, facts => facts with { RestoreCommand = restoreCommand }).Readings;
+
+        var scenario = JudgeScenario.Of(new(readings with { Leftovers = leftovers }));
+
+        Assert.Equal(next, scenario.Next);
+        Assert.Contains("Invoke-DrFailover -To B -Force", scenario.Next + scenario.Note, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(5, "Get-DrStatus -Watch")]
+    [InlineData(600, "Get-DrScenario -Timeout 60s")]
+    public void No_older_server_is_started_while_the_Patroni_of_the_newest_one_does_not_answer(int age, string next)
+    {
+        var sample = new SampleDeployment { Stopped = [A, B], Config = "\"synchronous_mode\": false" };
+        var started = sample.WhereNode(B, node => node with
+        {
+            Services = [.. node.Services.Select(one => one with { ActiveState = "active", Age = new(0, 0, age) })],
+        });
+        var newest = Server(B, 900, SampleDeployment.Position) with { Patroni = new("active", 42, false) };
+        var leftovers = new RunLeftovers { Servers = [Server(A, 60, 100, "in production"), newest] };
+
+        Assert.Equal(next, JudgeScenario.Of(new(started.Readings with { Leftovers = leftovers })).Next);
     }
 
     [Fact]
@@ -177,6 +216,28 @@ public sealed class StoppedServersTests
 
         Assert.Equal((A, null), (newest.Server.Name, newest.Doubt));
         Assert.StartsWith("not known", newest.Loses, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_role_of_the_last_primary_does_not_vouch_for_WAL_that_was_not_measured()
+    {
+        var unmeasured = ReadWalEnd.Add(Server(B, 0, 0, "in production") with { Wal = null }, ["no-program"]);
+        var sample = new SampleDeployment { Leader = B, Stopped = [B] };
+
+        var loss = LossOfB(sample, new() { Servers = [Server(A, 60, 100), unmeasured] });
+
+        Assert.StartsWith("not known", loss.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void No_server_is_started_by_its_role_if_the_measurement_was_late()
+    {
+        var late = DrException.Of(DrErrorKind.Timeout, null, "Reading", "there was no answer", "Wait.", id: "Late");
+        var sample = new SampleDeployment { Stopped = [A, B] };
+
+        var scenario = JudgeScenario.Of(sample.Where(all => all with { Leftovers = new() { Failures = [late] } }));
+
+        Assert.Equal(("not known", "Get-DrScenario -Timeout 60s"), (scenario.Loses, scenario.Next));
     }
 
     private static CommitLoss LossOfB(SampleDeployment sample, RunLeftovers leftovers)

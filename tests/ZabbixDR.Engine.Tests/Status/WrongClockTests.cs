@@ -36,6 +36,15 @@ public sealed class WrongClockTests
     }
 
     [Fact]
+    public void Servers_may_disagree_although_each_is_close_to_the_management_host()
+    {
+        var state = s_healthy.WhereFacts(A, facts => facts with { Skew = TimeSpan.FromMinutes(3) })
+            .WithServer(B, one => one with { Facts = new(one.Facts.Value! with { Skew = TimeSpan.FromMinutes(-4) }) });
+
+        Assert.Equal("The clock of pg-siteB is 4 min behind", JudgeScenario.Of(state).Title);
+    }
+
+    [Fact]
     public void A_wrong_clock_on_the_management_host_is_only_a_note()
     {
         var state = s_healthy.WhereFacts(A, facts => facts with { Skew = s_jump })

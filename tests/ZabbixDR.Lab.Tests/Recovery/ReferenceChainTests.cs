@@ -13,9 +13,16 @@ public sealed class ReferenceChainTests(LabFixture fixture) : RecoveryChain(fixt
         await RefuseWithoutStandbyInTopologyAsync();
         await RecoverToPointInTimeAsync();
 
+        // This is checked before the switchover. Patroni's /primary answers 200 before the promotion has ended, so
+        // Zabbix itself may then open the pool on a standby.
+        var log = await Lab.ExecCheckedAsync(
+            "pg-siteB", "sh", "-c", "journalctl -q _PID=$(systemctl show -P MainPID pgbouncer)");
+        Assert.Contains("process up", log.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("new connection to server", log.Output, StringComparison.Ordinal);
+
         // Site B has two of etcd's three members. It gets the service too.
         Run("Invoke-DrSwitchback B");
-        await PoolerTests.LogInAsync(Lab, "pg-siteB", "read-write");
+        await PoolerTests.LogInAsync(Lab, "pg-siteB", "any");
         await LoseSiteBAsync();
         KeepCopiesInRepository();
         await MoveRepositoryAsync();

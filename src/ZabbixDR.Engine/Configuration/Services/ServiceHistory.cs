@@ -21,7 +21,7 @@ internal sealed class ServiceHistory(DrTopology topology)
 
     /// <summary>Considers the node in its next archive. The archives come newest first.</summary>
     /// <returns>The services that it has, and the newer ones lack.</returns>
-    public IReadOnlyList<string> Consider(string path, ManifestNode? node)
+    public IReadOnlyList<string> Consider(string path, ManifestNode? node, bool recordsServices = false)
     {
         if (node is null || IsFinal)
         {
@@ -36,7 +36,8 @@ internal sealed class ServiceHistory(DrTopology topology)
         {
             // Before format 3, nobody could accept a removal, so one service in place of another is no loss. On a host
             // with a server, the newest such archive decides alone: an older one would bring back old passwords.
-            IsFinal = !HostServices.HasNoServer(node.Roles);
+            // A later format lacks the services only if they could not be read, and that accepts no loss.
+            IsFinal = !recordsServices && !HostServices.HasNoServer(node.Roles);
             if (own.Count <= _mostBeforeFormat3)
             {
                 return [];

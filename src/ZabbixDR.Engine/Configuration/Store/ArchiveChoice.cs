@@ -45,7 +45,7 @@ internal sealed class ArchiveChoice(INode node, DrTopology topology)
         }
 
         var missing = _files.FindAll(file => file.In(manifest) is null);
-        var services = _services.Consider(path, manifest.Find(node.Name));
+        var services = _services.Consider(path, manifest.Find(node.Name), manifest.FormatVersion >= 3);
         if (Path is null || missing.Count < _missing.Count || (missing.Count == _missing.Count && services.Count > 0))
         {
             _newest ??= path;

@@ -40,7 +40,8 @@ internal static class ReadServerData
             var dumping = DrException.TryAsync(() => node.RunAsync(dump with { TimeLimit = limit }, cancellation));
             var settings = DrException.TryAsync(() => PatroniOnNode.ReadAsync(topology, node, cancellation));
             await Task.WhenAll(dumping, settings).ConfigureAwait(false);
-            server = server with { IsBarred = IsBarred((await settings.ConfigureAwait(false)).Value) };
+            var (own, _) = await settings.ConfigureAwait(false);
+            server = server with { Settings = own, IsBarred = IsBarred(own) };
             var (printed, failure) = await dumping.ConfigureAwait(false);
             return printed is null
                 ? server with { WhyUnmeasured = failure!.Finding }

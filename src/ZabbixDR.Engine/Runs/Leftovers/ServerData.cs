@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Waits;
 
@@ -17,6 +18,9 @@ internal sealed record ServerData(string Name, PostgresStatus? Status, Fact<Cont
     public string? WhyUnmeasured { get; init; }
 
     public bool HasBackupLabel { get; init; }
+
+    /// <summary>Its patroni.yml; null if that was not read. It is read with its WAL.</summary>
+    public PatroniOnNode? Settings { get; init; }
 
     /// <summary>Whether the tags in its patroni.yml forbid its promotion. They are read with its WAL.</summary>
     public bool IsBarred { get; init; }

@@ -66,6 +66,15 @@ public sealed class HostServicesTests
         Choose(Archived([]) with { Roles = [NodeRole.Postgres] }, s_good with { Roles = [NodeRole.Postgres] }).Path);
 
     [Fact]
+    public void An_archive_that_could_not_read_the_services_accepts_no_loss()
+    {
+        var unread = Archived([]) with { Roles = [NodeRole.Postgres], Errors = ["systemctl did not answer"] };
+        var good = s_good with { Roles = [NodeRole.Postgres], Services = new([Haproxy, Keepalived], [], []) };
+
+        Assert.Equal("1", Choose(unread, good).Path);
+    }
+
+    [Fact]
     public void After_an_accepted_removal_the_older_archives_do_not_count()
     {
         var accepted = s_empty with { Services = s_emptyHost };
@@ -155,7 +164,8 @@ public sealed class HostServicesTests
         var choice = new ArchiveChoice(s_node, s_topology);
         for (var index = 0; index < archives.Length; index++)
         {
-            choice.Consider($"{index}", new ConfigurationManifest(3, "", "sample", default, [archives[index]]));
+            var format = archives[index] is { Services: null, Errors: [] } ? 2 : 3;
+            choice.Consider($"{index}", new ConfigurationManifest(format, "", "sample", default, [archives[index]]));
         }
 
         return choice;
