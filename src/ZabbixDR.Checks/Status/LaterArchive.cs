@@ -25,8 +25,7 @@ internal static class LaterArchive
         scenario = scenario with
         {
             Loses = "what was not archived; the old data is kept",
-            Decision = "Bring back a server that has those commits, or recover them from the archive. That takes as "
-                + "long as the restore of a backup.",
+            Decision = "A recovery from the archive takes as long as the restore of a backup.",
             Next = NextCommand.RecoverLatest(name, now.Fenced),
             Note = $"{why} The command replays it.{faster}",
         };

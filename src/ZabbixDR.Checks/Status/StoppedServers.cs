@@ -97,7 +97,7 @@ internal static class StoppedServers
     {
         var (state, server) = (now.State, newest.Server);
         var isOlder = now.Candidate is { Obstacle: not null } next && next.LacksCommitsOf(server, state);
-        if (!isOlder || !LostService.IsNew(state, server.Name, NodeRole.Postgres))
+        if (!isOlder || state.Patroni is { Paused: true } || !LostService.IsNew(state, server.Name, NodeRole.Postgres))
         {
             return null;
         }

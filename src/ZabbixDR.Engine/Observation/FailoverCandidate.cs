@@ -36,6 +36,7 @@ internal sealed record FailoverCandidate(
         .ThenBy(one => state.Leftovers.Servers.Any(other => one.LacksCommitsOf(other, state)))
         .ThenBy(one => one.Loss.IsPossible switch { false => 0, null => 1, true => 2 })
         .ThenByDescending(one => one.Unfit is not null || one.Unproven is not null)
+        .ThenByDescending(one => state.Leftovers.Servers.Any(own => own.Name == one.Next.Name && own.RunsPatroni))
         .FirstOrDefault();
 
     /// <summary>Judges one of the servers that are left.</summary>
