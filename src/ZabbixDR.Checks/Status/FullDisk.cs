@@ -29,7 +29,7 @@ internal static class FullDisk
                 Loses = now.LossUnlessItStarts(full),
                 Since = now.LastWrite,
                 Note = now.Candidate is { } next && next.Next != full
-                    ? $"If that takes long, run {NextCommand.Failover(next, [])}. It loses {next.Loss.Text}."
+                    ? $"If that takes long, run {NextCommand.Failover(next, [])}. It loses {next.Loss.InSentence}."
                     : null,
             },
             _ => null,

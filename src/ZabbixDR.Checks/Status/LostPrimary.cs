@@ -124,7 +124,8 @@ internal static class LostPrimary
             {
                 Note = other is null || other.Has(ObstacleKind.NotRunning) || other.Has(ObstacleKind.Faulty)
                     ? NoteOn(candidate)
-                    : $"To go on without {next}, run {NextCommand.Failover(other, [])}. It loses {other.Loss.Text}.",
+                    : $"To go on without {next}, run {NextCommand.Failover(other, [])}. "
+                        + $"It loses {other.Loss.InSentence}.",
             };
         }
 
@@ -191,7 +192,7 @@ internal static class LostPrimary
                     : now.LossUnlessItStarts(leader),
                 Note = candidate.Next == leader
                     ? null
-                    : $"Or run {NextCommand.Failover(candidate, [])}. It loses {candidate.Loss.Text}.",
+                    : $"Or run {NextCommand.Failover(candidate, [])}. It loses {candidate.Loss.InSentence}.",
             });
     }
 

@@ -18,6 +18,9 @@ internal sealed record CommitLoss(bool? IsPossible, string Why)
     /// <summary>The loss with its reason, as a plan or a scenario shows it.</summary>
     public string Text { get; private init; } = "";
 
+    /// <summary>The same as the object of a sentence, after "loses".</summary>
+    public string InSentence { get; private init; } = "";
+
     /// <summary>What shows that the server lacks WAL which its role promises; null if nothing does.</summary>
     public string? Difference { get; private init; }
 
@@ -35,7 +38,8 @@ internal sealed record CommitLoss(bool? IsPossible, string Why)
     {
         if (state.Writers.Contains(next))
         {
-            return new CommitLoss(false, $"{next} takes writes") { Bytes = 0, Text = $"nothing: {next} takes writes" };
+            var text = $"nothing: {next} takes writes";
+            return new CommitLoss(false, $"{next} takes writes") { Bytes = 0, Text = text, InSentence = text };
         }
 
         // The commits of a server that Patroni does not compare with the others are lost with the primary.
@@ -45,7 +49,9 @@ internal sealed record CommitLoss(bool? IsPossible, string Why)
         // etcd names a host, whatever data it has now: that may be a restored backup, or an old image of its disk.
         loss = state.Primary is null ? loss.With(NewestData.Differences(state, next.Name)) : loss;
         var bytes = loss.IsPossible is false ? 0 : Lag(state, next);
-        return loss with { Bytes = bytes, Text = loss.Describe(state, next, bytes) };
+        var what = loss.Describe(state, next, bytes);
+        var alone = loss.IsPossible is null ? $"not known, {what}" : what;
+        return loss with { Bytes = bytes, Text = alone, InSentence = what };
     }
 
     /// <summary>Whether Zabbix's commits would go on without a server's synchronous standbys.</summary>
@@ -190,6 +196,6 @@ internal sealed record CommitLoss(bool? IsPossible, string Why)
             ? string.Create(culture, $"what was committed after {last:u}")
             : "the last commits";
         var size = bytes is { } known ? $", at least {ByteSize.ToText(known)} of WAL" : "";
-        return IsPossible is null ? $"not known, at most {what}: {Why}" : $"{what}{size}: {Why}";
+        return IsPossible is null ? $"at most {what}: {Why}" : $"{what}{size}: {Why}";
     }
 }

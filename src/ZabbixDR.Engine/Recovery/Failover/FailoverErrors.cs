@@ -61,7 +61,7 @@ internal static class FailoverErrors
         DrErrorKind.Precondition,
         to.Next.Name,
         Tried(site),
-        $"Patroni does not promote it: {bar.Reason}. A promotion would lose {to.Loss.Text}",
+        $"Patroni does not promote it: {bar.Reason}. A promotion would lose {to.Loss.InSentence}",
         $"{bar.Remedy} Or promote it despite the tag, with -Force. {NothingChanged}");
 
     /// <error>Patroni cannot promote the standby.</error>

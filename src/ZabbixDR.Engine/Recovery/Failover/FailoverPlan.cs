@@ -216,7 +216,7 @@ public static class FailoverPlan
             _ when force => candidate,
             null => candidate,
             { Kind: ObstacleKind.Barred } bar => throw FailoverErrors.SurvivorBarred(site, candidate, bar),
-            var other => throw FailoverErrors.SurvivorMayLackCommits(site, other.Reason, candidate.Loss.Text),
+            var other => throw FailoverErrors.SurvivorMayLackCommits(site, other.Reason, candidate.Loss.InSentence),
         };
     }
 
