@@ -80,7 +80,10 @@ internal sealed record RestoreLeader(string Name, NewestData? Measured = null)
             ? EtcdRestoreErrors.PostgresUnknown()
             : ServerCannotLead(chosen, "it has no data of this database that can be read"));
         var leader = new RestoreLeader(newest.Server.Name, newest);
-        return chosen is null && leader.Doubt is not null ? throw NewestDataUnclear(leader, sources) : leader;
+
+        // Scripts rely on a restore beside a running standby. If no other server is ahead, Loses names the doubt.
+        var isAccepted = chosen is not null || leader.Doubt is null || newest.Server.Status is not null;
+        return isAccepted ? leader : throw NewestDataUnclear(leader, sources);
 
         bool IsEligible(ServerData server) => server.Name == (chosen ?? server.Name) && server.Database is not null
             && Array.Exists(patronis, patroni => patroni.Node.Name == server.Name);

@@ -68,6 +68,17 @@ public sealed class RestoreLeaderTests
     }
 
     [Fact]
+    public void A_running_standby_beside_an_empty_server_leads_and_the_plan_names_the_doubt()
+    {
+        var standby = Server(A, 100, 140) with { Status = Healthy.Server(B).Facts.Value!.Status };
+
+        var draft = Restore(AfterPowerCut(standby, new(B, null, default)));
+
+        Assert.Equal(A, LeaderOf(draft));
+        Assert.StartsWith($"not known: {B} shows no data", draft.Loses, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_plan_for_a_chosen_server_names_what_it_lacks()
     {
         var draft = Restore(AfterPowerCut(Server(A, 200, 240, Primary), Server(B, 100, 140)), leader: B);
