@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Runs.Leftovers;
 
 namespace ZabbixDR.Engine.Status;
 
