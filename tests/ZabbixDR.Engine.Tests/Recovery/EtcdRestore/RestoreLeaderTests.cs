@@ -70,7 +70,7 @@ public sealed class RestoreLeaderTests
     [Fact]
     public void A_running_standby_beside_an_empty_server_leads_and_the_plan_names_the_doubt()
     {
-        var standby = Server(A, 100, 140) with { Status = Healthy.Server(B).Facts.Value!.Status };
+        var standby = Server(A, 100, 140) with { Status = Healthy.Readings.Servers[1].Facts.Value!.Status };
 
         var draft = Restore(AfterPowerCut(standby, new(B, null, default)));
 
