@@ -34,6 +34,9 @@ internal sealed record UndoResult
 
     public long Removed { get; init; }
 
+    /// <summary>Whether the copy has shown that the transaction changed no configuration.</summary>
+    public bool IsWithoutConfiguration { get; init; }
+
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     public UndoResult With(string warning) => this with { Warnings = [.. Warnings, warning] };

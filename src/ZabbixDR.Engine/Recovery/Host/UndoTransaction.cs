@@ -107,10 +107,12 @@ internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema 
             .ConfigureAwait(false);
         switch ((await transaction.AskAsync<Counts>(s_pairRows, cancellation).ConfigureAwait(false))[^1])
         {
+            case { Old: 0, Inserted: 0 } when change.MayBeOfValues:
+                return new UndoResult { IsWithoutConfiguration = true };
             case { Old: 0, Inserted: 0 }:
                 return isAlone
-                    ? throw ChangeErrors.ChangeWithoutConfiguration(change.Xid)
-                    : new UndoResult().With(ChangeErrors.LeftOut(change.Xid));
+                    ? throw ChangeErrors.ChangeWithoutConfiguration(change)
+                    : new UndoResult().With(ChangeErrors.LeftOut(change));
 
             // An update may only insert rows, such as a tag. Only the audit log tells it from a creation.
             case { Old: 0 } when change.Entries.Count == 0:

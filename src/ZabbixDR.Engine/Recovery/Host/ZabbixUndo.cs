@@ -69,18 +69,19 @@ public sealed class ZabbixUndo<T>
         var clock = ElapsedTimer.StartNew();
         await _configuration.RunAsync(_plan, operation, cancellation).ConfigureAwait(false);
         _elapsed += clock.Elapsed;
-        return _values.IsNeeded;
+        return _values.IsNeeded
+            && _parts.Any(part => part is { HasConfiguration: true, Result.IsWithoutConfiguration: false });
     }
 
     /// <summary>Adds the values that production lacks.</summary>
-    /// <returns>The error if that failed after the configuration came back; otherwise null.</returns>
+    /// <returns>The error if that failed after the configuration came back, or left rows out; else null.</returns>
     public async Task<DrException?> RestoreValuesAsync(Operation operation, CancellationToken cancellation)
     {
         var clock = ElapsedTimer.StartNew();
         try
         {
             await _values.RunAsync(operation, cancellation).ConfigureAwait(false);
-            return null;
+            return _values.FindShortfall();
         }
         catch (DrException failure) when (_configuration is not null)
         {

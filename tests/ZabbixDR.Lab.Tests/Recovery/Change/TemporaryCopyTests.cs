@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>The copy without large tables, with each kind of backup set and table. Run it on each generation.</summary>
@@ -82,6 +84,46 @@ public sealed class TemporaryCopyTests(LabFixture fixture) : IAsyncLifetime
         Assert.Equal("a", await QueryAsync("SELECT value FROM lean WHERE globalmacroid = 900"));
         var full = fixture.Session.Run($"{table} whole -FullCopy").SingleError;
         Assert.StartsWith("RestoreDrillFailed,", full.FullyQualifiedErrorId, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Deleted_values_come_back_after_their_table_was_rewritten_and_other_rows_are_an_error()
+    {
+        const string Values = "SELECT count(*), sum(hashtext(value)) FROM history_text WHERE clock < 1000";
+        await QueryAsync(
+            """
+            INSERT INTO history_text (itemid, clock, value, ns)
+            SELECT (SELECT min(itemid) FROM items), n, 'value ' || n, 0 FROM generate_series(1, 240) n;
+            CREATE TABLE notes AS SELECT generate_series(1, 9) n
+            """);
+        await BackUpAsync(["--type=full"]);
+        var (start, before) = (DateTimeOffset.UtcNow, await QueryAsync(Values));
+        var values = await QueryAsync(Deleting("history_text WHERE clock < 1000 AND value LIKE 'value %'"));
+        var notes = await QueryAsync(Deleting("notes"));
+        await Lab.QueryAsync(_leader, "zabbix", "CHECKPOINT");
+        await QueryAsync("CLUSTER history_text USING history_text_pkey; ALTER TABLE notes ALTER n TYPE bigint");
+        var search = $"Find-PgRecoveryTarget '{start:O}' -ArchiveWal";
+
+        var found = fixture.Session.Run(search).Require().As<PgWalTransaction>().ToList();
+        var deletion = found.Single(one => $"{one.Xid}" == values);
+        var other = found.Single(one => $"{one.Xid}" == notes);
+
+        // This range ends before the rewrite, so only the copy can name the files.
+        var undone = fixture.Session.Run(
+            $"Find-PgRecoveryTarget '{start:O}' '{other.Time:O}' | Where-Object Xid -in {values}, {notes} | "
+            + "Undo-ZabbixChange -Confirm:$false");
+
+        Assert.Equal(before, await QueryAsync(Values));
+        Assert.Equal([0, 240], undone.As<ZabbixChangeUndo>().Select(result => result.ValuesAdded));
+        var error = undone.SingleError;
+        Assert.StartsWith("DeletedRowsNotRestored,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.Contains($"transaction {notes} deleted 9 rows", error.Exception.Message, StringComparison.Ordinal);
+        if (int.Parse(await QueryAsync("SHOW server_version_num"), CultureInfo.InvariantCulture) >= 160000)
+        {
+            Assert.EndsWith(".history_text", Assert.Single(deletion.Changes).Table, StringComparison.Ordinal);
+        }
+
+        static string Deleting(string rows) => $"WITH gone AS (DELETE FROM {rows}) SELECT txid_current()";
     }
 
     [Fact]

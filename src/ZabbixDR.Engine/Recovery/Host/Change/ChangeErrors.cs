@@ -8,8 +8,7 @@ internal static class ChangeErrors
     private const int MostNames = 20;
 
     /// <summary>The warning for one of several transactions: those of a user include the logins.</summary>
-    public static string LeftOut(uint transaction) =>
-        $"Transaction {transaction} is left out: it changed nothing in Zabbix's configuration.";
+    public static string LeftOut(ZabbixChange change) => $"Transaction {change.Xid} is left out: {WhyLeftOut(change)}.";
 
     /// <error>A field that the change set was changed again since.</error>
     public static DrException ChangeConflicts(uint transaction, IEnumerable<string> conflicts) => Of(
@@ -28,11 +27,28 @@ internal static class ChangeErrors
         Of(transaction, what, "Leave it out. If the new objects are the mistake, delete them in Zabbix's frontend.");
 
     /// <error>The transaction changed nothing in Zabbix's configuration.</error>
-    public static DrException ChangeWithoutConfiguration(uint transaction) => Of(
-        transaction,
-        "it changed nothing in Zabbix's configuration",
-        "Choose another: Find-PgRecoveryTarget -After 2h -All -User *. For a dropped or truncated table, use "
-            + "Restore-PgTable.");
+    public static DrException ChangeWithoutConfiguration(ZabbixChange change) => Of(
+        change.Xid,
+        WhyLeftOut(change),
+        "Choose another: Find-PgRecoveryTarget -After 2h -All -User *. For a dropped or truncated table, or for the "
+            + "rows of another table, use Restore-PgTable.");
+
+    /// <error>A transaction has deleted rows that the undo did not find in the copy.</error>
+    public static DrException DeletedRowsNotRestored(IEnumerable<(uint Xid, long Deleted, long Found)> transactions) =>
+        DrException.Of(
+            DrErrorKind.NotFound,
+            null,
+            "Restoring the deleted rows",
+            NameList.Of(
+                transactions.Select(one => $"transaction {one.Xid} deleted {one.Deleted} rows, and the copy shows "
+                    + $"{one.Found} of them as values"),
+                most: 5),
+            "For history and trends, repeat the command with -ValuesOnly, and name the items with -ItemId. For the "
+                + "rows of another table, use Restore-PgTable with -NewName.");
+
+    private static string WhyLeftOut(ZabbixChange change) => change.DeletedRows > 0
+        ? $"it changed no configuration, and this undo does not restore the {change.DeletedRows} rows that it deleted"
+        : "it changed nothing in Zabbix's configuration";
 
     private static DrException Of(uint transaction, string finding, string remedy, [CallerMemberName] string id = "") =>
         DrException.Of(

@@ -46,7 +46,9 @@ internal sealed class DescribeChanges(ZabbixWriter writer, UndoOptions options, 
                     : one.Change;
                 var tables = (found?.Changes ?? []).Select(writer.Tables.NameOf).OfType<string>();
                 change = change with { Tables = [.. tables.Where(TableKinds.IsConfiguration).Distinct()] };
-                parts.Add(new(change, path) { HasConfiguration = hasConfiguration, Values = ValuesOf(one) });
+                var values = ValuesOf(one);
+                change = change with { MayBeOfValues = values is not null, DeletedRows = found?.Deleted ?? 0 };
+                parts.Add(new(change, path) { HasConfiguration = hasConfiguration, Values = values });
             }
         }
 
@@ -64,9 +66,10 @@ internal sealed class DescribeChanges(ZabbixWriter writer, UndoOptions options, 
             return false;
         }
 
-        var refusal = ChangeErrors.ChangeWithoutConfiguration(one.Change.Xid);
+        var change = one.Change with { DeletedRows = one.Target.Found?.Deleted ?? 0 };
+        var refusal = ChangeErrors.ChangeWithoutConfiguration(change);
         refusal = options.SkipsValues ? refusal.With("If it deleted values, leave out -SkipValues.") : refusal;
-        var warning = transactions > 1 ? ChangeErrors.LeftOut(one.Change.Xid) : throw refusal;
+        var warning = transactions > 1 ? ChangeErrors.LeftOut(change) : throw refusal;
         messages?.Report(new OperationMessage(IsWarning: true, warning));
         return true;
     }
@@ -90,6 +93,7 @@ internal sealed class DescribeChanges(ZabbixWriter writer, UndoOptions options, 
             ? DeletedValues.TablesOf([found], writer.Tables)
             : null;
         var files = DeletedValues.DroppedChunks(found, writer.Tables);
+        var unnamed = one.HasEntries ? [] : DeletedValues.UnnamedFiles(found, writer.Tables);
         return options switch
         {
             { SkipsValues: true } => null,
@@ -98,7 +102,8 @@ internal sealed class DescribeChanges(ZabbixWriter writer, UndoOptions options, 
             _ when files is not [] => ValueSelection.Dropped(files),
             _ when one.Change.Cleared is [_, ..] cleared =>
                 ValueSelection.Of(cleared.Select(item => item.Entry.ResourceId ?? 0)) with { Tables = tables },
-            _ when deleted.Count > 0 && !HasConfiguration(one) =>
+            _ when unnamed.Count > 0 && deleted.Count == 0 => ValueSelection.DeletedFrom(unnamed),
+            _ when deleted.Count > 0 && (unnamed.Count > 0 || !HasConfiguration(one)) =>
                 ValueSelection.Deleted(deleted.Sum(change => change.Deleted)) with { Tables = tables },
             { IsValuesOnly: true } when HasConfiguration(one) =>
                 ValueSelection.OfChangedItems(writer.Schema, one.Change.Xid, []),

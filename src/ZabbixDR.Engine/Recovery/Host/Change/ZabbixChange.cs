@@ -31,6 +31,12 @@ internal sealed record ZabbixChange : IMistake
 
     public bool IsOfDiscovery { get; init; }
 
+    /// <summary>The number of rows that the WAL shows as deleted; 0 if its WAL was not read.</summary>
+    public long DeletedRows { get; init; }
+
+    /// <summary>Whether the undo looks for its values too, so that it may be without configuration.</summary>
+    public bool MayBeOfValues { get; init; }
+
     public bool ChangesDiscoveryRule =>
         Entries.Any(one => one.Entry is { Resource: ZabbixAuditResource.LldRule, Action: ZabbixAuditAction.Update });
 

@@ -18,6 +18,17 @@ internal static class DeletedValues
             change.Deleted > 0 && zabbix.NameOf(change) is { } name && TableKinds.HasValues(name)),
     ];
 
+    /// <summary>
+    /// The files without a name from which a transaction has deleted rows. VACUUM FULL, pg_repack and compression give
+    /// a table a new file, so only the catalog of a copy can tell whether the old one had values.
+    /// </summary>
+    public static IReadOnlyList<uint> UnnamedFiles(PgWalTransaction? transaction, ZabbixTables zabbix) =>
+    [
+        .. from change in transaction is { IsDestructive: false } ? transaction.Changes : []
+           where change.Deleted > 0 && change.Table == change.File && change.Database == zabbix.Database
+           select RelationFile.Parse(change.File).Number,
+    ];
+
     /// <summary>A deletion that cuts into a compressed chunk also changes TimescaleDB's own tables.</summary>
     public static bool IsWithoutConfiguration(PgWalTransaction transaction) => transaction.Changes.All(change =>
         change.Table.StartsWith("_timescaledb_", StringComparison.Ordinal)

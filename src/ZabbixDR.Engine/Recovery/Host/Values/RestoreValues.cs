@@ -53,10 +53,16 @@ internal sealed class RestoreValues(UndoSource source, IReadOnlyList<UndoPart> p
                 .ConfigureAwait(false);
             operation.Warn(uncounted);
         }
+    }
 
-        operation.Warn(parts.Where(part => part.ValuesFound < part.Values?.DeletedRows).Select(part =>
-            $"Transaction {part.Mistake.Xid} deleted {part.Values!.DeletedRows} rows, and the copy shows "
-            + $"{part.ValuesFound} of them. To get all, name the items with -ItemId."));
+    /// <summary>The error for deleted rows that have not come back; null if there are none.</summary>
+    public DrException? FindShortfall()
+    {
+        var lacking = parts.Where(part => part.ValuesFound < part.Values?.DeletedRows
+            || (part is { Values.IsOfUnnamedFiles: true, ValuesFound: 0 }
+                && (!part.HasConfiguration || part.Result.IsWithoutConfiguration))).ToList();
+        return lacking.Count == 0 ? null : ChangeErrors.DeletedRowsNotRestored(lacking.Select(part => (
+            part.Mistake.Xid, part.Values!.DeletedRows ?? ((ZabbixChange)part.Mistake).DeletedRows, part.ValuesFound)));
     }
 
     private List<Reading> Select(IReadOnlyList<ValueTable> tables, HashSet<string>? lacking) => ShareStops([
@@ -88,7 +94,7 @@ internal sealed class RestoreValues(UndoSource source, IReadOnlyList<UndoPart> p
         return shared;
     }
 
-    // Production does not know the files of dropped chunks, so no copy leaves them out.
+    // Production does not know the files of dropped chunks or the old file of a table, so no copy leaves them out.
     private TemporaryCopy CopyOf(List<Reading> readings) => source.Copy(
         readings.Select(one => one.Stop).Distinct(),
         readings.Where(one => one.Part.Values?.Files is null or []).SelectMany(one => one.Tables).Distinct());

@@ -21,7 +21,10 @@ internal sealed record ValueSelection(string Choice)
     /// <summary>Whether the transaction dropped chunks. A standby cannot read them for its locks.</summary>
     public bool IsOfDrop { get; init; }
 
-    /// <summary>The files of the dropped chunks, if all of their values are read.</summary>
+    /// <summary>Whether it is not known yet that the deleted rows were values.</summary>
+    public bool IsOfUnnamedFiles { get; private init; }
+
+    /// <summary>The only files that are read: those of dropped chunks, or old files with deleted rows.</summary>
     public IReadOnlyList<uint> Files { get; private init; } = [];
 
     public static ValueSelection Dropped(IReadOnlyList<uint> files) =>
@@ -32,6 +35,10 @@ internal sealed record ValueSelection(string Choice)
 
     /// <summary>The rows that the transaction itself deleted. No index leads to them.</summary>
     public static ValueSelection Deleted(long rows) => new("SELECT '' AS items \\gset\n") { DeletedRows = rows };
+
+    /// <summary>The same in some files, which may turn out to belong to other tables.</summary>
+    public static ValueSelection DeletedFrom(IReadOnlyList<uint> files) =>
+        new("SELECT '' AS items \\gset\n") { Files = files, IsOfUnnamedFiles = true };
 
     /// <summary>
     /// The values of the items that the transaction deleted or changed. If some hosts are named, only their items
@@ -46,6 +53,7 @@ internal sealed record ValueSelection(string Choice)
     [
         .. tables.Select((table, index) =>
             (index == 0 ? $"\\set xid {xid}\n{schema.SetVariable}{Choice}" : "")
+            + $"\\set is_drop {Files.Count > 0 && !IsOfUnnamedFiles}\n"
             + $"\\set files {{{string.Join(',', Files)}}}\n\\set table {table}\n{s_read}"),
     ];
 }

@@ -1,7 +1,8 @@
 -- Prints values of one table of a copy from just before a commit: those of some items, those of the chunks that are
 -- about to be dropped, or else the rows that this transaction deleted.
--- Variables of psql: schema, Zabbix's schema; table; xid; items, an array or empty; files, an array of file numbers.
-SELECT :'items' = '' AND :'files' = '{}' AS is_deletion, ARRAY(
+-- Variables of psql: schema, Zabbix's schema; table; xid; items, an array or empty; files, an array of file numbers,
+-- or empty for all; is_drop, whether these files are about to be dropped.
+SELECT :'items' = '' AND NOT :is_drop AS is_deletion, ARRAY(
     SELECT DISTINCT attrelid FROM pg_attribute JOIN pg_type t ON t.oid = atttypid JOIN pg_class c ON c.oid = attrelid
     WHERE typname = 'compressed_data' AND relkind = 'r' AND relname !~ '^_compressed_hypertable_') AS compressed \gset
 
@@ -14,12 +15,12 @@ SELECT ARRAY(SELECT DISTINCT * FROM (:batches) batches) AS whole \gset
 
 -- Up to 2.26, such a server returns no row of a compressed chunk, and no error.
 SELECT 'DO $$BEGIN RAISE ''the edition or the settings of TimescaleDB here cannot read compressed chunks''; END$$'
-WHERE (:'whole' <> '{}' OR :'files' <> '{}') AND :'compressed' <> '{}'
+WHERE (:'whole' <> '{}' OR :is_drop) AND :'compressed' <> '{}'
     AND (current_setting('timescaledb.license', true) IS DISTINCT FROM 'timescale'
         OR current_setting('timescaledb.restoring', true) = 'on'
         OR current_setting('timescaledb.enable_transparent_decompression', true) = 'off') \gexec
 SELECT format('DO $$BEGIN RAISE ''a chunk got a new file just before transaction %s: undo it alone''; END$$', :xid)
-WHERE NOT :'files'::oid[] <@ ARRAY(SELECT relfilenode FROM pg_class) \gexec
+WHERE :is_drop AND NOT :'files'::oid[] <@ ARRAY(SELECT relfilenode FROM pg_class) \gexec
 
 -- A query for xmax fails at a compressed chunk, unless it names the chunk with ONLY.
 WITH RECURSIVE root AS (
@@ -37,4 +38,4 @@ UNION ALL SELECT format(
         FROM pg_attribute JOIN root ON attrelid = root.oid WHERE attnum > 0 AND NOT attisdropped),
     oid::regclass, :'xid', :'whole')
 FROM parts JOIN pg_class USING (oid)
-WHERE relkind = 'r' AND (:'is_deletion' OR relfilenode = ANY (:'files'::oid[])) \gexec
+WHERE relkind = 'r' AND (:'is_deletion' AND :'files' = '{}' OR relfilenode = ANY (:'files'::oid[])) \gexec

@@ -12,6 +12,7 @@ internal sealed class PartitionParents(RelationNames names)
 {
     // By the number of a file or by OID. A relation's first file has its OID as its number.
     private readonly Dictionary<(uint Database, uint Number), uint> _parents = [];
+    private readonly Dictionary<RelationFile, PgRelation> _oldFiles = [];
     private readonly HashSet<uint> _onlyPartitions = [];
     private readonly Dictionary<uint, PgRelation?> _onlyRoots = [];
 
@@ -28,7 +29,25 @@ internal sealed class PartitionParents(RelationNames names)
             await names.PrepareAsync(transaction.Files, cancellation).ConfigureAwait(false);
             Learn(transaction);
         }
+
+        // A transaction that gives a table a new file replaces its row of pg_class, which names the old file.
+        foreach (var transaction in lines.OfType<WalDumpLine.Found>().Select(found => found.Transaction)
+            .Where(one => one.Tables.Count > 0 && one.Made.Count > 0))
+        {
+            await names.PrepareAsync(transaction.Lost, cancellation).ConfigureAwait(false);
+            foreach (var (file, table) in transaction.Lost
+                .Join(transaction.Tables, file => file.Number, table => table.FileNode, (file, table) => (file, table)))
+            {
+                if (names.Find(file.Database, table.SchemaOid, table.Name) is { } current)
+                {
+                    _oldFiles[file] = current;
+                }
+            }
+        }
     }
+
+    /// <summary>The table that had this file until it was rewritten; null if the WAL does not tell.</summary>
+    public PgRelation? FormerOwnerOf(RelationFile file) => _oldFiles.GetValueOrDefault(file);
 
     /// <summary>The table whose partition or chunk has or had this file; null if there is none.</summary>
     public PgRelation? Of(RelationFile file) => (names.Find(file) ?? names.Find(file.Database, file.Number)) switch

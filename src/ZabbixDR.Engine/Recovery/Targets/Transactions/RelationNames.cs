@@ -25,6 +25,7 @@ internal sealed class RelationNames(
     private readonly HashSet<uint> _read = [];
     private readonly Dictionary<(uint Database, uint Oid), string> _schemas = [];
     private readonly Dictionary<RelationFile, PgRelation> _byFile = [];
+    private readonly Dictionary<(uint Database, uint Schema, string Name), PgRelation> _byName = [];
     private readonly Dictionary<(uint Database, uint Oid), PgRelation> _byOid = [];
 
     /// <summary>Opens the catalogs of a node's server.</summary>
@@ -88,6 +89,7 @@ internal sealed class RelationNames(
                 {
                     _byFile[new RelationFile(relation.Tablespace, database, relation.FileNode)] = relation;
                     _byOid[(database, relation.Oid)] = relation;
+                    _byName[(database, relation.SchemaOid, relation.Name)] = relation;
                     _schemas[(database, relation.SchemaOid)] = relation.Schema;
                 }
             }
@@ -107,6 +109,10 @@ internal sealed class RelationNames(
     /// <summary>The relation that has the OID now, or had it at the earlier point in time; null if none.</summary>
     public PgRelation? Find(uint database, uint oid) =>
         _byOid.GetValueOrDefault((database, oid)) ?? older?.Find(database, oid);
+
+    /// <summary>The table that has this name now; null if there is none.</summary>
+    public PgRelation? Find(uint database, uint schema, string name) =>
+        _byName.GetValueOrDefault((database, schema, name));
 
     /// <summary>The name of a schema; its OID if it has no relation any more.</summary>
     public string Schema(uint database, uint oid) =>

@@ -80,7 +80,7 @@ internal sealed class TransactionReport
     {
         foreach (var rows in _dumped.Changed.Where(rows => !rows.File.IsInitial && MayHaveRows(rows.File)))
         {
-            _changes[rows.File] = Of(rows.File) with
+            _changes[rows.File] = OfRows(rows.File) with
             {
                 Inserted = rows.Inserted,
                 Updated = rows.Updated,
@@ -88,6 +88,16 @@ internal sealed class TransactionReport
             };
         }
     }
+
+    // The table may have got a new file since this transaction.
+    private PgRelationChange OfRows(RelationFile file) =>
+        _names.Find(file) is null && !_dumped.Lost.Contains(file) && _parents.FormerOwnerOf(file) is { } table
+            ? Of(file) with
+            {
+                Relation = table.FullName,
+                Parent = table.Parent == 0 ? null : _names.Root(file.Database, table.Parent)?.FullName,
+            }
+            : Of(file);
 
     private bool MayHaveRows(RelationFile file) => _names.Find(file) is not { HasRows: false };
 
