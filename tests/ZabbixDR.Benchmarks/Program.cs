@@ -30,9 +30,9 @@ if (args is ["--help"] or ["-h"])
     Console.WriteLine("""
         Measures the figures of docs/reference/benchmarks.md. Run as root. import, edit and quick need no lab.
         snapshot, snapshot-status and info need the lab's root tree (ZabbixDR.Lab up, once). readiness, report,
-        first-command, configuration, recovery, distance, history, undo, undo-hosts, undo-values, search, failover,
-        site, cluster and ssh need a lab that is up: default, or the one that ZABBIXDR_LAB names. history, search,
-        failover, site, cluster and those of undo reset it. undo-values needs the generation reference.
+        first-command, configuration, recovery, distance, history, undo, undo-hosts, undo-values, search, wal-search,
+        failover, site, cluster and ssh need a lab that is up: default, or the one that ZABBIXDR_LAB names. history,
+        failover, site, cluster, the searches and those of undo reset it. undo-values needs the generation reference.
 
           --only A[,B]     those only; all by default
           --rounds N       how many pairs of runs; 5 by default, and one before that is thrown away
@@ -41,7 +41,7 @@ if (args is ["--help"] or ["-h"])
           --history N      undo: how many MB of history the database gets; 5000 by default
           --module PATH    undo: the ZabbixDR.psd1 of another build to compare with
           --checkout PATH  edit: another checkout to compare with, after dotnet restore
-          --wal N          search: how many MB of WAL are searched, and a tenth of them; 2000 by default
+          --wal N          the searches: how many MB of WAL they read, and a tenth of them; 2000 by default
           --xfs            recovery: the data is moved to XFS first, which has reflinks
         """);
     return 0;
@@ -71,6 +71,7 @@ foreach (var (name, run) in new (string, Func<int, Task<bool>>)[]
     ("undo-hosts", UndoHostsBenchmark.RunAsync),
     ("undo-values", _ => UndoValuesBenchmark.RunAsync()),
     ("search", rounds => SearchBenchmark.RunAsync(rounds, wal)),
+    ("wal-search", rounds => WalSearchBenchmark.RunAsync(rounds, wal)),
     ("failover", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new QuorumLost(lab))),
     ("site", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new SiteReplaced(lab))),
     ("cluster", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new EverythingLost(lab))),
