@@ -34,10 +34,11 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Warnings tell which part of the time range cannot be seen: WAL gaps, the time before the archive begins, and
 /// WAL that the primary has not archived yet. If a transaction may have begun before the WAL that was read, IsPartial
 /// is true and its counts may be too low. An earlier -After shows all of it.</para>
-/// <para>The command changes no data. It needs the privileges of profile Operate. It fetches the segments one by one,
-/// at low priority, into a folder in /var/tmp of the node, and removes the folder at the end, also after Ctrl+C. It
-/// reads the WAL before it returns anything, because a restore may follow in the pipeline. Give the shortest time range
-/// that you can.</para>
+/// <para>The command changes no data. It needs the privileges of profile Operate. It fetches and reads several segments
+/// at once, at the lowest priority, and leaves a large host half of its cores. They lie in a folder in /var/tmp of the
+/// node, which it removes at the end, also after Ctrl+C. The progress shows the time that is left.</para>
+/// <para>If you type it at the prompt without a pipeline, results appear while it reads. Otherwise it reads all WAL
+/// before it returns anything, because a restore may follow. Give the shortest time range that you can.</para>
 /// </remarks>
 /// <example>
 /// <code>Find-PgRecoveryTarget -After '2026-03-14 02:00+00' -Before '2026-03-14 03:00+00' -ExcludeHousekeeping</code>
@@ -193,6 +194,11 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
             Timeline = Timeline,
             NamesFrom = NamesFrom,
             TimeLimit = Timeout,
+
+            // A command further down the pipeline, or behind a function, could start a restore during the search.
+            Early = MyInvocation is { CommandOrigin: CommandOrigin.Runspace, PipelineLength: 1 }
+                ? new Progress<PgWalTransaction>(one => WriteObject(one))
+                : null,
         };
         using var progress = Progress("Looking for transactions in the archived WAL");
         var found = await FindTransactions.RunAsync(Deployment, search, progress, Messages(), cancellation);

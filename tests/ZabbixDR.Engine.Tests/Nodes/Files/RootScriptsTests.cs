@@ -31,7 +31,7 @@ public sealed partial class RootScriptsTests
         ["wal-gate.sh"] = "run by PostgreSQL",
         ["RestoreCommand.cs"] = "run by PostgreSQL",
         ["ArchiveCommand.cs"] = "run by PostgreSQL",
-        ["WalDumpScript.cs"] = "run by the database's user",
+        ["wal-dump.sh"] = "run by the database's user",
         ["MountRepository.cs"] = "run by pgBackRest's user",
         ["unit-start.sh"] = "/var/lib/zabbixdr is root's",
         ["UnitForget.cs"] = "/var/lib/zabbixdr is root's",

@@ -18,6 +18,11 @@ internal sealed class AuditSearch(
     private INode? _primary;
     private int _timeline;
 
+    public ZabbixTables Tables => _tables;
+
+    /// <summary>The same search, which reports nothing.</summary>
+    public AuditSearch Silent => new(deployment, schema, search, null);
+
     private AuditLog Log => new(_primary!, deployment.Topology.Postgres!, schema);
 
     private ObjectNames Names => new(_primary!, deployment.Topology.Postgres!, schema);

@@ -72,8 +72,14 @@ public static class FindTransactions
             ? null
             : await OpenAuditAsync(deployment, read.Node!, search, messages, cancellation).ConfigureAwait(false);
         var gaps = new SpanGaps(search, wal, messages);
-        var (all, isWhole) = await new ReadTransactions(search, wal, names, gaps, Dump, progress)
-            .RunAsync(audit, needsEnd: !isComplete, cancellation).ConfigureAwait(false);
+        var early = search is { Early: { } receiver, IsByAudit: false }
+            ? new EarlyResults(search, audit?.Tables, some => SelectAsync(some, true, audit?.Silent, null), receiver)
+            : null;
+        var reading = new ReadTransactions(search, wal, names, gaps, Dump, progress)
+        {
+            Meanwhile = early is null ? null : early.OfferAsync,
+        };
+        var (all, isWhole) = await reading.RunAsync(audit, needsEnd: !isComplete, cancellation).ConfigureAwait(false);
         if (!gaps.IsBehind && !isComplete)
         {
             var (status, _) = await DrException.TryAsync(() => postgres.GetStatusAsync(read.Node!, cancellation))
@@ -82,13 +88,16 @@ public static class FindTransactions
         }
 
         progress?.Report(new OperationProgress("reading Zabbix's audit log"));
-        if (audit is not null)
-        {
-            return await audit.SelectAsync(all, isWhole, cancellation).ConfigureAwait(false);
-        }
+        var results = await SelectAsync(all, isWhole, audit, messages).ConfigureAwait(false);
+        return early?.Unreported(results) ?? results;
 
-        var filter = new TransactionFilter(search);
-        return filter.ByAudit(filter.ByChanges(all, messages), null);
+        Task<IReadOnlyList<PgWalTransaction>> SelectAsync(
+            IReadOnlyList<PgWalTransaction> some, bool areAll, AuditSearch? log, IProgress<OperationMessage>? told)
+        {
+            var filter = new TransactionFilter(search);
+            return log?.SelectAsync(some, areAll, cancellation)
+                ?? Task.FromResult(filter.ByAudit(filter.ByChanges(some, told), null));
+        }
 
         IAsyncEnumerable<string> Dump(WalStretch stretch, TransactionSearch part) =>
             LinesAsync(node, WalDumpScript.Command(stretch, part, bin, fetch, settings.User), cancellation);
@@ -231,7 +240,7 @@ public static class FindTransactions
         "Fetching WAL from the archive",
         text.Length == 0 ? "the command failed without an error message" : text,
         "Check whether the segment has expired meanwhile or is damaged (Test-PgBackRestRepository -Full), "
-            + "and whether /var/tmp has space for two segments.");
+            + "and whether /var/tmp has space for twelve segments.");
 
     /// <error>pg_waldump was not found on the node.</error>
     private static DrException WalDumpMissing(INode node, string text) => DrException.Of(

@@ -11,11 +11,23 @@ internal sealed class ReadTransactions(
     TransactionSearch search, WalToRead wal, RelationNames names, SpanGaps gaps,
     Func<WalStretch, TransactionSearch, IAsyncEnumerable<string>> dump, IProgress<OperationProgress>? progress)
 {
+    // The early results must not slow the search down, so they may take one part in so many of its time.
+    private const int EarlyShare = 20;
+
+    private static readonly TimeSpan s_shortestPause = TimeSpan.FromSeconds(2);
+
+    private readonly ElapsedTimer _clock = ElapsedTimer.StartNew();
+    private TimeSpan _nextEarly = s_shortestPause;
+    private long _segmentsRead;
+
+    /// <summary>Receives the transactions so far and the newest commit time, now and then during the reading.</summary>
+    public Func<List<PgWalTransaction>, DateTimeOffset, Task>? Meanwhile { get; init; }
+
     /// <returns>The transactions, and whether all WAL of the period was read.</returns>
     public async Task<(List<PgWalTransaction> All, bool IsWhole)> RunAsync(
         AuditSearch? audit, bool needsEnd, CancellationToken cancellation)
     {
-        var excerpts = new WalExcerpts(search, wal, DumpAsync);
+        var excerpts = new WalExcerpts(search, wal, (stretch, part) => DumpAsync(stretch, part, null));
         if (search.IsByAudit && audit is not null
             && await audit.SoughtAsync(wal.Path.Timeline, cancellation).ConfigureAwait(false) is { } sought
             && await excerpts.ReadAsync(sought, needsEnd).ConfigureAwait(false) is { } some)
@@ -34,31 +46,63 @@ internal sealed class ReadTransactions(
         var lines = new List<WalDumpLine>();
         for (var index = 0; index < wal.Stretches.Count && !gaps.IsBehind; index++)
         {
-            var own = await DumpAsync(wal.Stretches[index], search).ConfigureAwait(false);
+            var own = await DumpAsync(wal.Stretches[index], search, TellAsync).ConfigureAwait(false);
             NoteGaps(index, own);
             lines.AddRange(own);
         }
 
+        progress?.Report(new OperationProgress("reading the catalog"));
         return (await NameAsync(lines, cancellation).ConfigureAwait(false), true);
+
+        async Task TellAsync(List<WalDumpLine> own, DateTimeOffset newest)
+        {
+            var began = _clock.Elapsed;
+            if (Meanwhile is not null && began >= _nextEarly)
+            {
+                await Meanwhile(await NameAsync([.. lines, .. own], cancellation).ConfigureAwait(false), newest)
+                    .ConfigureAwait(false);
+                _nextEarly = _clock.Elapsed + s_shortestPause + (EarlyShare * (_clock.Elapsed - began));
+            }
+        }
     }
 
-    private async Task<List<WalDumpLine>> DumpAsync(WalStretch stretch, TransactionSearch part)
+    private async Task<List<WalDumpLine>> DumpAsync(
+        WalStretch stretch, TransactionSearch part, Func<List<WalDumpLine>, DateTimeOffset, Task>? tell)
     {
-        var (first, last) = (wal.Stretches[0].First, wal.Stretches[^1].Last);
         var lines = new List<WalDumpLine>();
         await foreach (var text in dump(stretch, part).ConfigureAwait(false))
         {
             var line = WalDumpLine.Read(text);
-            lines.Add(line);
-            if (line is WalDumpLine.Progressed { Segments: var count })
+            if (line is not WalDumpLine.Progressed(var count, var newest))
             {
-                var segment = stretch.First + count - 1;
-                var share = (segment - first + 1.0) / (last - first + 1);
-                progress?.Report(new OperationProgress($"reading {wal.Name(segment)}", share));
+                lines.Add(line);
+                continue;
+            }
+
+            Report(stretch.First + count - 1, isOfAll: tell is not null);
+            if (tell is not null && newest is { } time)
+            {
+                await tell(lines, time).ConfigureAwait(false);
             }
         }
 
         return lines;
+    }
+
+    // The reading ends with the first commit after the period, so the WAL that was archived later does not count.
+    private void Report(long segment, bool isOfAll)
+    {
+        var status = $"reading {wal.Name(segment)}";
+        if (!isOfAll)
+        {
+            progress?.Report(new OperationProgress(status));
+            return;
+        }
+
+        var read = ++_segmentsRead;
+        var needed = Math.Min(wal.Archived.TakeWhile(time => time < search.Before).Count() + 1, wal.Archived.Count);
+        var left = Math.Max(0, needed - read);
+        progress?.Report(new OperationProgress(status, (double)read / (read + left), _clock.Elapsed * left / read));
     }
 
     private void NoteGaps(int stretch, List<WalDumpLine> lines)
@@ -71,10 +115,9 @@ internal sealed class ReadTransactions(
         gaps.Seen(stretch, lines.OfType<WalDumpLine.Ended>().Single());
     }
 
-    // Only at the end: a later transaction can show whose partition an earlier one changed.
+    // All at once: a later transaction can show whose partition an earlier one changed.
     private async Task<List<PgWalTransaction>> NameAsync(List<WalDumpLine> lines, CancellationToken cancellation)
     {
-        progress?.Report(new OperationProgress("reading the catalog"));
         var parents = new PartitionParents(names);
         await parents.LearnAsync(lines, cancellation).ConfigureAwait(false);
         var all = new List<PgWalTransaction>();

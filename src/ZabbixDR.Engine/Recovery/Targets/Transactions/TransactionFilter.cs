@@ -12,12 +12,16 @@ internal sealed class TransactionFilter(TransactionSearch search)
     {
         var byTable = all.Where(IsLargeEnough)
             .Where(one => !search.ExcludeHousekeeping || one.Housekeeping == PgHousekeeping.None)
-            .ToLookup(one => search.Table is null || one.Changes.Any(IsAsked));
-        if (byTable[false].Where(HasNameless).Select(one => $"{one.Xid}").ToList() is [_, ..] nameless)
+            .ToLookup(IsOfTable);
+        if (byTable[false].Where(HasNameless).ToList() is [_, ..] nameless)
         {
-            var warning = "Some dropped relations have no name any more, so -Table does not find them. "
-                + $"Transactions left out for this reason: {NameList.Of(nameless, most: 5)}. "
-                + $"To list the drops: Find-PgRecoveryTarget -After '{search.After:u}' | Where-Object IsDestructive";
+            var (numbers, again) =
+                (nameless.Select(one => $"{one.Xid}"), $"Find-PgRecoveryTarget -After '{search.After:u}'");
+            var (which, advice) = nameless.TrueForAll(one => one.IsDestructive)
+                ? ("dropped", $"To list the drops: {again} | Where-Object IsDestructive")
+                : ("dropped or rewritten", $"To see them: {again}{(search.All ? " -All" : "")}");
+            var warning = $"Some {which} relations have no name any more, so -Table does not find them. "
+                + $"Transactions left out for this reason: {NameList.Of(numbers, most: 5)}. {advice}";
             messages?.Report(new OperationMessage(IsWarning: true, warning));
         }
         else if (!byTable[true].Any() && TablesOf(byTable[false]) is [_, ..] others)
@@ -34,6 +38,8 @@ internal sealed class TransactionFilter(TransactionSearch search)
 
         return [.. byTable[true]];
     }
+
+    public bool IsOfTable(PgWalTransaction transaction) => search.Table is null || transaction.Changes.Any(IsAsked);
 
     /// <summary>Selects by what the audit log says, and describes each transaction.</summary>
     /// <param name="audited">The transactions, with their entries.</param>

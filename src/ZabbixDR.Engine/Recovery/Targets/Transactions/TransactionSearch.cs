@@ -69,6 +69,11 @@ public sealed record TransactionSearch(DateTimeOffset After, DateTimeOffset Befo
     /// </summary>
     public PgRestoreDrill? NamesFrom { get; init; }
 
+    /// <summary>
+    /// Receives results while the WAL is still being read; null for none. The search then returns only the others.
+    /// </summary>
+    public IProgress<PgWalTransaction>? Early { get; init; }
+
     /// <summary>The time limit for reading the WAL. The duration grows with the amount of WAL.</summary>
     public TimeSpan TimeLimit { get; init; } = TimeSpan.FromHours(1);
 

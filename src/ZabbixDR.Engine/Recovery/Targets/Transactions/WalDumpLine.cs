@@ -15,7 +15,7 @@ internal abstract record WalDumpLine
         var fields = line.Split('\t');
         return fields switch
         {
-            ["P", var count] => new Progressed(Number(count)),
+            ["P", var count, var newest] => new Progressed(Number(count), OptionalTime(newest)),
             ["W", var segment, var text] => new Complained(segment, text.Trim()),
             ["E", var done, var first, var newest] => new Ended(done == "1", OptionalTime(first), OptionalTime(newest)),
             ["R", var next, var oldest] => new Running(Oid(next), Oid(oldest)),
@@ -73,8 +73,8 @@ internal abstract record WalDumpLine
 
     private static DateTimeOffset? OptionalTime(string text) => text.Length == 0 ? null : Time(text);
 
-    /// <summary>The number of segments that were read so far.</summary>
-    internal sealed record Progressed(long Segments) : WalDumpLine;
+    /// <summary>The number of segments that were read so far, and the time of their newest commit or abort.</summary>
+    internal sealed record Progressed(long Segments, DateTimeOffset? Newest) : WalDumpLine;
 
     /// <summary>pg_waldump could not read a segment completely.</summary>
     internal sealed record Complained(string Segment, string Text) : WalDumpLine;

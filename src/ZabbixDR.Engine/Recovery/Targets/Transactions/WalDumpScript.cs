@@ -1,13 +1,14 @@
 using System.Globalization;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
 
 /// <summary>
-/// Reads archived WAL on a node, and sums up what each transaction changed. The script fetches one segment at a time
-/// into a scratch directory. pg_waldump continues each time at the last record, so that it also reads records that
-/// cross into the next segment. A segment is removed as soon as it is not needed any more.
+/// Reads archived WAL on a node, and sums up what each transaction changed. Several workers each fetch one segment into
+/// a scratch directory, and condense its records. Their results are joined in the order of the WAL, together with the
+/// records that cross from one segment into the next. A segment is removed as soon as it is not needed any more.
 /// </summary>
 internal static class WalDumpScript
 {
@@ -17,20 +18,11 @@ internal static class WalDumpScript
     /// <summary>The exit code if pg_waldump does not exist.</summary>
     public const int NoProgram = 4;
 
-    // The scratch directory must always be removed. So the script knows its name before it exists. sudo sends several
-    // TERM signals to the whole process group before it kills it, and a closed output sends PIPE: the removal ignores
-    // these signals. nice, because the script may run beside the primary.
-    private const string Shell =
-        """
-        set -u
-        scratch=$1 bin=$2 fetch=$3; shift 3
-        [ -x "$bin/pg_waldump" ] || { echo "there is no $bin/pg_waldump" >&2; exit 4; }
-        trap 'trap "" HUP INT PIPE TERM; rm -rf -- "$scratch"' EXIT
-        trap 'trap "" HUP INT PIPE TERM; exit 143' HUP INT PIPE TERM
-        mkdir -m 700 -- "$scratch" || exit
-        export bin fetch scratch LC_ALL=C TZ=UTC
-        nice -n 19 awk "$@"
-        """;
+    // Each worker holds one segment, and two more are kept for the records that cross their ends.
+    private const long MostWorkers = 8, MostBytesAtOnce = 256 << 20;
+
+    private static readonly string s_shell = NodeScript.Read("wal-dump.sh");
+    private static readonly string s_condense = NodeScript.Read("wal-segment.awk");
 
     // It works with every awk. mawk treats numbers beyond 31 bits as fractions: hence CONVFMT, and the own functions
     // for hexadecimal numbers. pg_waldump reads only one timeline, so each segment gets the name that it would have on
@@ -58,9 +50,9 @@ internal static class WalDumpScript
         var variables = Variables(stretch, search).SelectMany(variable => new[] { "-v", variable });
         var ranges = stretch.Ranges.Select(range => string.Create(
             CultureInfo.InvariantCulture, $"{range.Timeline:X8}:{range.First}:{range.Last}"));
-        return new ObservingCommand(
-            "sh",
-            ["-c", Shell, "zabbixdr", scratch, bin, ShellQuoting.Quote(fetch), .. variables, s_program, .. ranges])
+        var workers = Math.Clamp(MostBytesAtOnce / stretch.SegmentSize, 1, MostWorkers);
+        string[] arguments = [scratch, bin, ShellQuoting.Quote(fetch), s_condense, $"{workers}"];
+        return new ObservingCommand("sh", ["-c", s_shell, "zabbixdr", .. arguments, .. variables, s_program, .. ranges])
         {
             User = user,
             TimeLimit = search.TimeLimit,

@@ -47,6 +47,15 @@ internal static class ZabbixHousekeeper
         ];
     }
 
+    /// <summary>The deletions whose series may go on after the newest commit, so that their mark can change.</summary>
+    public static HashSet<uint> Undecided(
+        IReadOnlyList<PgWalTransaction> all, ZabbixTables tables, DateTimeOffset newest) =>
+    [
+        .. all.Select(transaction => DeletionOf(transaction, tables)).OfType<Deletion>()
+            .GroupBy(deletion => deletion.Table).Select(same => Series(same).Last())
+            .Where(series => newest - series[^1].Time <= s_pause).SelectMany(series => series, (_, one) => one.Xid),
+    ];
+
     private static Deletion? DeletionOf(PgWalTransaction transaction, ZabbixTables tables)
     {
         if (transaction.IsDestructive || transaction.Housekeeping != PgHousekeeping.None

@@ -7,10 +7,13 @@ function number(text,  at, value) {
     for (at = 1; at <= length(text); at++) value = value * 16 + index("0123456789ABCDEF", substr(text, at, 1)) - 1
     return value
 }
-function position(segment) { return hex(int(segment / per), 1) "/" hex(segment % per * size, 1) }
 function place(line,  rest) { rest = substr(line, index(line, ", lsn: ") + 7); return substr(rest, 1, index(rest, ",") - 1) }
 function segmentOf(lsn,  half) { split(lsn, half, "/"); return number(half[1]) * per + int(number(half[2]) / size) }
-function scratch(segment) { return "\"$scratch/" hex(timeline, 8) hex(int(segment / per), 8) hex(segment % per, 8) "\"" }
+function nameOf(prefix, segment) { return prefix hex(int(segment / per), 8) hex(segment % per, 8) }
+function local(segment) { return nameOf(hex(timeline, 8), segment) }
+# pg_waldump gets the names of the first and the last segment. Without them, it would open any file of the directory to
+# learn the size of a segment, also one that is still being fetched.
+function dump(options, from, to) { return "\"$bin/pg_waldump\" -p . " options " " local(from) " " local(to) }
 
 # base/DATABASE/FILE, global/FILE, pg_tblspc/TABLESPACE/VERSION/DATABASE/FILE; a temporary one has t and a number before its own.
 function fileOf(path,  part, count) {
@@ -100,7 +103,7 @@ function regrouped(xid, text,  list, count, i, file, links, types, files, seen, 
 # save it. Gives its words, and by the number of each row the word at which its data begins. The line pointers begin at
 # word 6, and byte 22 of a row is the length of its header (bufpage.h, htup_details.h).
 function image(line, name, word, row,  command, text, part, count, words, i, at) {
-    command = "cd \"$scratch\" && \"$bin/pg_waldump\" -q -p . -t " timeline " -s " place(line) " -n 1 --save-fullpage=page >/dev/null 2>&1 && od -An -v -tu4 page/*." name "_main 2>/dev/null; rm -rf \"$scratch/page\""
+    command = "cd \"$scratch\" && " dump("-q -s " place(line) " -n 1 --save-fullpage=page", segmentOf(place(line)), current) " >/dev/null 2>&1 && od -An -v -tu4 page/*." name "_main 2>/dev/null; rm -rf \"$scratch/page\""
     while ((command | getline text) > 0) { count = split(text, part, " "); for (i = 1; i <= count; i++) word[words++] = part[i] }
     close(command)
     for (i = 6; i < word[3] % 65536 / 4 && i < words; i++) {
@@ -144,13 +147,16 @@ function classChanged(line, xid, operation,  file, database, blocks, count, i, b
     old = field(line, "off") + field(line, "old_off")
     if (operation ~ /^DELETE|UPDATE/ && (database, block, old) in classes) former[xid] = former[xid] " " classes[database, block, old]
 }
+function isLate(time) {
+    if (first == "") first = time
+    if (time > newest) newest = time
+    return done = time > stop
+}
 function ends(xid, operation, line, text,  time, list, count, i) {
     if (match(text, /[0-9]+-[0-9][0-9]-[0-9][0-9] [0-9:.]+/) == 0) return
     time = substr(text, RSTART, RLENGTH)
     if (operation ~ /_PREPARED$/) xid = substr(text, length(operation) + 2) + 0
-    if (first == "") first = time
-    if (time > newest) newest = time
-    if (time > stop) { done = 1; return }
+    if (isLate(time)) return
     count = split(section(text, "subxacts"), list, " ")
     if (operation ~ /^COMMIT/) {
         for (i = 1; i <= count; i++) merge(xid, list[i])
@@ -188,42 +194,101 @@ function read(line,  manager, xid, text, operation, file) {
     else if (operation ~ /^MULTI/) inserted[xid, file] += match(text, /ntuples: [0-9]+/) ? substr(text, RSTART + 9, RLENGTH - 9) : match(text, /[0-9]+ tuples/) ? substr(text, RSTART, RLENGTH - 7) : 1
     else inserted[xid, file]++
 }
-function take(prefix, segment,  name, command, line, status, complaint, text) {
-    name = prefix hex(int(segment / per), 8) hex(segment % per, 8)
-    if (system(ENVIRON["fetch"] " " name " " scratch(segment) " >&2") != 0) { print name " could not be fetched" >"/dev/stderr"; exit 3 }
-    complaint = ENVIRON["scratch"] "/complaint"
-    command = "\"$bin/pg_waldump\" -p \"$scratch\" -t " timeline " -s " (tail == "" ? position(segment) : place(tail)) " -e " position(segment + 1) " 2>\"$scratch/complaint\"; echo \"= $?\""
+function addCounts(xid, text,  list, count, i) {
+    count = split(text, list, " ")
+    for (i = 1; i < count; i += 4) {
+        note(xid, list[i])
+        inserted[xid, list[i]] += list[i + 1]
+        updated[xid, list[i]] += list[i + 2]
+        deleted[xid, list[i]] += list[i + 3]
+    }
+}
+# A line of wal-segment.awk. A commit without details matters only if the transaction has done more before.
+function take(line,  part, xid) {
+    if (substr(line, 1, 6) == "rmgr: ") { read(line); return }
+    split(line, part, "\t")
+    if (part[1] == "L") { tail = part[2]; return }
+    xid = part[2] + 0
+    if (part[1] == "N") addCounts(xid, part[3])
+    else if (all || (xid in touched) || (xid in made) || (xid in databases) || (xid in former)) {
+        addCounts(xid, part[3])
+        ends(xid, "COMMIT", ", lsn: " part[4] ",", part[5])
+    }
+    else isLate(substr(part[5], 8, 26))
+}
+# Starts the job that fetches and condenses a segment. A pipe to it makes it run in the background, and close() waits
+# for it. If the filter passes no record, the first one shows where the segment begins. The job's files have its name.
+function start(segment,  name, condense) {
+    name = local(segment)
+    condense = " | awk \"$condense\""
+    job[segment] = "exec >\"$scratch/" name ".log\" 2>&1; " ENVIRON["fetch"] " " archived[segment] " \"$scratch/" name "\" && cd \"$scratch\" && " \
+        "{ " dump(filter, segment, segment) " 2>" name ".complaint || : >" name ".broken; }" condense " >" name ".txt && " \
+        "{ [ -s " name ".txt ] || " dump("-n 1", segment, segment) " 2>/dev/null" condense " | sed -n /^L/p >" name ".txt; } && " \
+        "{ [ ! -e " name ".broken ] || echo X >>" name ".txt; } && echo complete >" name ".end"
+    printf "" | job[segment]
+}
+function contentOf(file,  line, text) {
+    file = ENVIRON["scratch"] "/" file
+    while ((getline line <file) > 0) text = text " " line
+    close(file)
+    return text
+}
+# A record can be longer than a segment, which then has no beginning of one.
+function complain(file,  text) {
+    text = contentOf(file)
+    if (text ~ /could not find a valid record/) return
+    if (complained != current "") print "W", archived[current], text
+    complained = current ""
+    tail = ""
+}
+# No job sees the record that begins in an earlier segment and ends in this one. It follows the last one that was read.
+function bridge(  command, line, from, isBroken) {
+    from = tail
+    command = "cd \"$scratch\"; " dump(filter " -n 2 -s " from, segmentOf(from), current) " 2>bridge.log || echo X"
     while ((command | getline line) > 0) {
-        if (substr(line, 1, 6) == "rmgr: ") {
-            if (line == tail) continue
-            tail = line
-            read(line)
-            if (done) break
-        }
-        else if (substr(line, 1, 2) == "= ") status = substr(line, 3) + 0
+        if (line == "X") isBroken = 1
+        else if (line ~ /^rmgr: / && place(line) != from && segmentOf(place(line)) < current) { tail = place(line); read(line) }
     }
     close(command)
-    if (status != 0 && !done) {
-        while ((getline line <complaint) > 0) text = text " " line
-        close(complaint)
-        # A record can be longer than a segment, which then has no beginning of one.
-        if (text !~ /could not find a valid record/) { print "W", name, text; tail = "" }
+    if (isBroken && !done) complain("bridge.log")
+}
+function finish(  name, file, line, old) {
+    close(job[current])
+    delete job[current]
+    name = local(current)
+    if (contentOf(name ".end") == "") {
+        print substr(contentOf(name ".log"), 2) "\n" archived[current] " could not be fetched" >"/dev/stderr"
+        exit 3
     }
-    for (; oldest < segment + 1 && (tail == "" || oldest < segmentOf(place(tail))); oldest++) system("rm -f " scratch(oldest))
+    if (current + workers <= lastSegment) start(current + workers)
+    if (tail != "") bridge()
+    file = ENVIRON["scratch"] "/" name ".txt"
+    while (!done && (getline line <file) > 0) { if (line == "X") complain(name ".complaint"); else take(line) }
+    close(file)
+    for (; oldest <= current && (tail == "" || oldest < segmentOf(tail)); oldest++) old = old " " local(oldest) "*"
+    if (old != "") system("cd \"$scratch\" && rm -f" old)
 }
 BEGIN {
     OFS = "\t"
     CONVFMT = OFMT = "%.0f"
     per = 4294967296 / size
-    for (r = 1; r < ARGC && !done; r++) {
+    filter = ENVIRON["filter"]
+    workers = ENVIRON["workers"] + 0
+    for (r = 1; r < ARGC; r++) {
         split(ARGV[r], range, ":")
         if (r == 1) oldest = range[2] + 0
-        for (segment = range[2] + 0; segment <= range[3] + 0 && !done; segment++) {
-            take(range[1], segment)
-            print "P", ++count
-            fflush()
-        }
+        lastSegment = range[3] + 0
+        for (current = range[2] + 0; current <= lastSegment; current++) archived[current] = nameOf(range[1], current)
+    }
+    for (current = oldest; current < oldest + workers && current <= lastSegment; current++) start(current)
+    for (current = oldest; current <= lastSegment && !done; current++) {
+        finish()
+        print "P", ++count, newest
+        fflush()
     }
     if (excerpt && running_xid != "") print "R", next_xid, running_xid
     print "E", done + 0, first, newest
+    exit
 }
+# The jobs must have ended before their directory is removed.
+END { for (current in job) close(job[current]) }

@@ -10,11 +10,22 @@ namespace ZabbixDR.Engine.Tests.Recovery.Targets.Transactions;
 /// </summary>
 public sealed class WalDumpScriptTests : IDisposable
 {
-    // As pg_waldump does: from a position on, what the segments in the folder hold, and no line twice but the first.
+    // As pg_waldump does: the records that begin in the named segments, from a position on and up to a number.
     private const string WalDump =
         """
         #!/bin/sh
-        cat "$2"/0* | awk -v start="lsn: $6," 'BEGIN { on = start ~ /000000,$/ } index($0, start) { on = 1 } on'
+        start='' most=0 files=''
+        while [ $# -gt 0 ]; do
+            case $1 in
+                --version) echo 'pg_waldump (PostgreSQL) 17.0'; exit ;;
+                -s) start="lsn: $2," ;;
+                -n) most=$2 ;;
+                0*) [ "$files" = " $1" ] || files="$files $1"; shift; continue ;;
+            esac
+            shift; [ $# -eq 0 ] || case $1 in -*) ;; *) shift ;; esac
+        done
+        start=${start:-lsn: 0/${files#"${files%??}"}}
+        cat $files | awk -v start="$start" -v most=$most 'index($0, start) { on = 1 } on && (!most || n++ < most)'
         """;
 
     private readonly string _folder = Directory.CreateTempSubdirectory("zabbixdr-waldump-").FullName;
@@ -113,8 +124,9 @@ public sealed class WalDumpScriptTests : IDisposable
 
     private async Task<IReadOnlyList<WalDumpLine>> RunAsync(TransactionSearch search)
     {
-        var command = Command(
-            search, ["sh", "-c", "cp \"$0/$1.txt\" \"$2\"", Path.GetDirectoryName(Recorded("xids.txt"))!]);
+        // The recording is of one segment, so the records of its second file get positions in the next one.
+        const string Fetch = """sed "s,lsn: 0/63,lsn: 0/${1#"${1%??}"}," "$0/$1.txt" >"$2" """;
+        var command = Command(search, ["sh", "-c", Fetch, Path.GetDirectoryName(Recorded("xids.txt"))!]);
         var result = await LocalNode.Here().RunAsync(command, CancellationToken.None);
         Assert.True(result.ExitCode == 0, result.Error);
         Assert.Equal("", result.Error);

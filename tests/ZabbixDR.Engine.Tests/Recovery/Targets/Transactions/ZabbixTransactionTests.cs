@@ -159,6 +159,50 @@ public sealed class ZabbixTransactionTests
         Assert.Equal(expected, string.Concat(marks));
     }
 
+    [Theory]
+    [InlineData("items:1,hosts:1", 100, "")]
+    [InlineData("items:1,hosts:1", 125, "3")]
+    [InlineData("items:1,hosts:1", 200, "3 4")]
+    [InlineData("items:1,unnamed:1,hosts:1", 900, "3")]
+    public async Task A_result_appears_early_only_if_later_WAL_cannot_change_it(string changes, int read, string early)
+    {
+        List<PgWalTransaction> all =
+        [
+            .. changes.Split(',').Select((one, index) => Transaction((uint)index + 3, 10 * index, one))
+                .Select(one => one with { Changes = [.. one.Changes.Select(WithoutName)] }),
+        ];
+        var received = new Collected<PgWalTransaction>();
+        var results = new EarlyResults(s_search, s_tables, Task.FromResult, received);
+
+        await results.OfferAsync(all, s_start.AddSeconds(read));
+        await results.OfferAsync(all, s_start.AddSeconds(read));
+
+        Assert.Equal(early, string.Join(' ', received.Select(one => one.Xid)));
+        Assert.Equal(all, received.Concat(results.Unreported(all)));
+
+        static PgRelationChange WithoutName(PgRelationChange change) =>
+            change.Relation == "public.unnamed" ? change with { Relation = change.File } : change;
+    }
+
+    [Theory]
+    [InlineData(null, 0)]
+    [InlineData("hosts", 1)]
+    public async Task A_series_of_the_housekeeper_that_goes_on_holds_back_only_a_search_that_shows_it(
+        string? table, int early)
+    {
+        var series = Enumerable.Range(1, 100).Select(number => Transaction((uint)number + 4, 5 * number, "history:9"));
+        List<PgWalTransaction> all = [Transaction(3, 0, "history:9"), Transaction(4, 1, "hosts:1"), .. series];
+        var search = s_search with { Table = table is null ? null : name => name == table };
+        var received = new Collected<PgWalTransaction>();
+
+        await new EarlyResults(search, s_tables, SelectAsync, received).OfferAsync(all, all[^1].Time);
+
+        Assert.Equal(early, received.ToList().Count);
+
+        Task<IReadOnlyList<PgWalTransaction>> SelectAsync(IReadOnlyList<PgWalTransaction> some) =>
+            Task.FromResult(new TransactionFilter(search).ByChanges(some, null));
+    }
+
     [Fact]
     public void The_entries_of_discovery_go_to_the_earlier_transactions_that_deleted_as_many_objects()
     {
