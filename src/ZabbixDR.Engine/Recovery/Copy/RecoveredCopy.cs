@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Recovery.Copy;
@@ -10,8 +12,26 @@ namespace ZabbixDR.Engine.Recovery.Copy;
 internal sealed record RecoveredCopy(
     CopyPlan Plan, IReadOnlyList<CopyStop> Stops, DatabaseCopy Database, DateTimeOffset? ReachedTime)
 {
-    public Task ReadAsync(CopyStop stop, int script, Stream destination, CancellationToken cancellation) =>
-        RunAsync("cat -- \"$1\"", [stop.OutputOf(script)], destination, cancellation);
+    /// <summary>Reads one of several equal shares of a script's output. Each has whole lines.</summary>
+    public Task ReadAsync(
+        CopyStop stop, int script, (int Number, int Of) share, Stream destination, CancellationToken cancellation) =>
+        RunAsync($"split -n l/{share.Number}/{share.Of} -- \"$1\"", [stop.OutputOf(script)], destination, cancellation);
+
+    /// <summary>Counts the lines and bytes of the output of some scripts.</summary>
+    public async Task<IReadOnlyList<(long Rows, long Bytes)>> MeasureAsync(
+        IEnumerable<(CopyStop Stop, int Script)> outputs, CancellationToken cancellation)
+    {
+        using var counts = new MemoryStream();
+        foreach (var some in outputs.Select(one => one.Stop.OutputOf(one.Script)).Chunk(500))
+        {
+            await RunAsync("for file; do wc -lc <\"$file\"; done", some, counts, cancellation).ConfigureAwait(false);
+        }
+
+        var numbers = Encoding.UTF8.GetString(counts.ToArray())
+            .Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries)
+            .Select(number => long.Parse(number, CultureInfo.InvariantCulture));
+        return [.. numbers.Chunk(2).Select(pair => (pair[0], pair[1]))];
+    }
 
     /// <summary>
     /// Reads the output of each script of each stop. Rows have passwords and keys, so this machine keeps them only in

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Recovery.Copy.Space;
 using ZabbixDR.Engine.Recovery.Host.Values;
 
 namespace ZabbixDR.Engine.Recovery.Host;
@@ -107,7 +108,9 @@ public sealed class ZabbixUndo<T>
             ? "left out; -ValuesOnly brings them later"
             : $"afterwards, if any are missing: a copy of up to {ByteSize.ToText(_plan.Path.Set.DatabaseSize)}";
         var isSecond = _configuration is not null && (mayHaveValues || _values.IsNeeded);
-        Question = ask([.. TemporaryCopy.Describe(_plan), new("Values", isSecond ? [values] : [])]);
+        var writesValues = _values.IsNeeded || (isSecond && !_source.Options.SkipsValues);
+        QuestionPart[] space = writesValues ? [DiskGuard.NotCheckedYet("the values")] : [];
+        Question = ask([.. TemporaryCopy.Describe(_plan), new("Values", isSecond ? [values] : []), .. space]);
         if (_source.Options.IsPreview)
         {
             Question = new($"Preview: {Question.Text}", "Make the copy for it?")

@@ -2,8 +2,8 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Recovery.Copy.Space;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Plans;
@@ -38,6 +38,7 @@ public sealed class RestoreTable
         [
             .. TemporaryCopy.Describe(_plan),
             new("Into", $"database {Server.Database} on {_primary.Name}, as {_request.FullName}{OrInPublic}"),
+            DiskGuard.NotCheckedYet("the table"),
             .. QuestionPart.Essentials(
                 "nothing", "all other tables", PlanOutline.NoDowntime, "at any time: drop the restored table"),
         ],
@@ -138,7 +139,12 @@ public sealed class RestoreTable
     {
         var production = CatalogOf(_deployment, _primary, cancellation);
         var load = await TableLoad.FindAsync(database, production, _request, cancellation).ConfigureAwait(false);
-        await RequireRoomAsync(load.BytesNeeded, cancellation).ConfigureAwait(false);
+        var demands = await DiskGuard.For(_deployment, _primary, [], load.Tablespaces, messages)
+            .MeasureAsync(load.Need, cancellation).ConfigureAwait(false);
+        if (DiskGuard.Lacking(demands) is [_, ..] lacking)
+        {
+            throw TableErrors.TableRoomMissing(lacking);
+        }
 
         // A recovery run that begins meanwhile is refused.
         var primary = await SharedNode.OfAsync(
@@ -177,14 +183,4 @@ public sealed class RestoreTable
 
     private static TableCatalog CatalogOf(DeploymentSession deployment, INode primary, CancellationToken stop) =>
         TableCatalog.Of(primary, deployment.Topology.Postgres!, stop);
-
-    private async Task RequireRoomAsync(long needed, CancellationToken cancellation)
-    {
-        var place = await _deployment.Postgres.GetPlaceAsync(_primary, cancellation).ConfigureAwait(false);
-        var rooms = await DiskSpace.ReadAsync(_primary, [place.DataDirectory], cancellation).ConfigureAwait(false);
-        if (rooms[0].Free is { } free && free < needed)
-        {
-            throw TableErrors.TableRoomMissing(_primary, needed, free);
-        }
-    }
 }

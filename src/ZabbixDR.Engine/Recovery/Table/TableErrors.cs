@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.Copy.Space;
 
 namespace ZabbixDR.Engine.Recovery.Table;
 
@@ -62,11 +63,11 @@ internal static class TableErrors
             + "A superuser must not run that for the owner of the table",
         $"{ByHand} Load the dump as the owner of the table. {NothingChanged}");
 
-    /// <error>The primary has too little disk space for the table and its WAL.</error>
-    public static DrException TableRoomMissing(INode primary, long needed, long free) => DrException.Of(
+    /// <error>The primary or a standby has too little disk space for the table and its WAL.</error>
+    public static DrException TableRoomMissing(IReadOnlyList<DiskDemand> lacking) => DrException.Of(
         DrErrorKind.DiskFull,
-        primary.Name,
+        null,
         "Checking the free space for the table",
-        $"the table and its WAL need {ByteSize.ToText(needed)}, and {ByteSize.ToText(free)} is free",
-        $"Free some space there. {NothingChanged}");
+        string.Join("; ", lacking),
+        $"Free some space there. {NothingChanged}").For(lacking[0].Node);
 }

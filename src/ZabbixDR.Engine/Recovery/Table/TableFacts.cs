@@ -13,7 +13,11 @@ internal sealed record TableFacts(
     long Bytes,
     IReadOnlyList<string> Partners,
     string? Conversion,
-    bool HasPolicies);
+    bool HasPolicies)
+{
+    /// <summary>The tablespaces of its parts and indexes, not quoted. Empty text is the database's default.</summary>
+    public IReadOnlyList<string> Tablespaces { get; init; } = [];
+}
 
 /// <summary>A table of the copy that is ready to be copied. All names are quoted for SQL.</summary>
 /// <param name="Tables">The table and its partitions.</param>

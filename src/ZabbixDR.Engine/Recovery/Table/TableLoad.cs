@@ -2,15 +2,13 @@ using System.Text.Json;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Recovery.Copy.Space;
 
 namespace ZabbixDR.Engine.Recovery.Table;
 
 /// <summary>Loads a table from a copy of the database into production, in one transaction.</summary>
 internal sealed class TableLoad(DatabaseCopy database, TableRequest request, TableFacts facts)
 {
-    // The server also writes the rows to its WAL. A hypertable has both twice, until it is converted.
-    private const int RoomFactor = 2;
-
     // A foreign key needs a lock on the other table, and writers queue behind a lock that waits.
     private const string ShortWaits = "\nSET lock_timeout = '10s';\n";
 
@@ -21,8 +19,10 @@ internal sealed class TableLoad(DatabaseCopy database, TableRequest request, Tab
     private static readonly string s_convert = OwnerFunctions.ReadWith("convert-table.sql");
     private static readonly string s_finish = OwnerFunctions.ReadWith("finish-table.sql");
 
-    /// <summary>The disk space that the primary needs.</summary>
-    public long BytesNeeded => facts.Bytes * RoomFactor * (Conversion is null ? 1 : 2);
+    /// <summary>The rows also go into the WAL. A hypertable has both twice until it is converted.</summary>
+    public DiskNeed Need => Conversion is null ? new(facts.Bytes, facts.Bytes) : new(2 * facts.Bytes, 2 * facts.Bytes);
+
+    public IReadOnlyList<string> Tablespaces => facts.Tablespaces;
 
     // Under another name the table is only for reading, and an ordinary one takes half the time and space.
     private string? Conversion => request.IsRenamed ? null : facts.Conversion;

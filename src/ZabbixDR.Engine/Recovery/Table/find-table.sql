@@ -49,6 +49,10 @@ SELECT json_build_object(
     END,
     'Bytes', :compressed_bytes
         + (SELECT sum(pg_total_relation_size(oid)) FROM (TABLE family UNION ALL TABLE children) part),
+    'Tablespaces', ARRAY(
+        SELECT DISTINCT coalesce(spcname, '') FROM (TABLE family UNION ALL TABLE children) part
+            LEFT JOIN pg_index ON indrelid = part.oid JOIN pg_class stored ON stored.oid IN (part.oid, indexrelid)
+            LEFT JOIN pg_tablespace ON pg_tablespace.oid = stored.reltablespace),
     'Partners', :'partners'::json,
     'Conversion', nullif(:'conversion', ''),
     'HasPolicies', :'has_policies'::bool,

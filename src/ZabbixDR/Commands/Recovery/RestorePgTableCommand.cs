@@ -20,6 +20,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>If the database still has a table of this name, the command refuses (TableExists). Restore the table under
 /// another name with -NewName, and copy the missing rows from there yourself. Such a copy has neither triggers nor
 /// foreign keys.</para>
+/// <para>When the copy is ready, the command compares the table's size with the free disk space of the primary and of
+/// each standby. If the table and its WAL do not fit, it refuses (TableRoomMissing).</para>
 /// <para>Zabbix servers keep most of their configuration in memory. If you restore a configuration table, such as
 /// items, restart them afterwards.</para>
 /// <para>A hypertable of TimescaleDB comes back as a hypertable with all its rows, but not compressed and without its

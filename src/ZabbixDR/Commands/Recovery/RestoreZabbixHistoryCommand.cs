@@ -18,6 +18,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// items whose values stay behind. If you create or rename such an item, run the command again.</para>
 /// <para>Zabbix and PostgreSQL keep running. You can interrupt the command and repeat it: no value is written twice.
 /// Native partitions that were made after the target are created again.</para>
+/// <para>If the missing values do not fit on the disks of the primary or of a standby, the command refuses with the
+/// figures (DiskSpaceMissing). It also stops while it writes, if disk space gets short or the archiver does not keep up
+/// (ArchiverTooSlow).</para>
 /// <para>If anything was written, the active Zabbix server is restarted at the end, and a standby may take over.
 /// Otherwise its triggers would not see the values. The trends are completed from the history at that moment.</para>
 /// <para>The kept data must be on the primary's node (KeptDataNotOnPrimary), and the recovery that kept it must have

@@ -18,6 +18,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// with their old ids. The hosts of several deletions come back in one transaction, with one result for each.</para>
 /// <para>Values follow when the hosts are back. If Zabbix may have deleted some, they come from a second copy. Values
 /// whose partition or chunk was dropped since are left out. At the end, the copies are removed.</para>
+/// <para>If the missing values do not fit on the disks of the primary or of a standby, the command refuses them with
+/// the figures. It also stops while it writes, if disk space gets short or the archiver does not keep up. The result
+/// counts the values that were committed, and a repeat adds the rest.</para>
 /// <para>The audit log does not say when a template was unlinked. If you name a template that exists, the command
 /// takes the last unlinking of the past 24 hours that changed or deleted items with the names of the template's items.
 /// Zabbix 6.0 does not log these, so there it is the last unlinking of any template. To undo an earlier unlinking, pipe

@@ -28,6 +28,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// which has the tables that have lost rows. Values of an item that still exists come back too: pipe in the transaction
 /// that cleared its history, or those of the housekeeper. If this part fails (ValuesNotRestored), the configuration
 /// stays, and -ValuesOnly repeats it.</para>
+/// <para>If the missing values do not fit on the disks of the primary or of a standby, the command refuses them with
+/// the figures. It also stops while it writes, if disk space gets short or the archiver does not keep up. The result
+/// counts the values that were committed, and a repeat adds the rest.</para>
 /// </remarks>
 /// <example>
 /// <code>

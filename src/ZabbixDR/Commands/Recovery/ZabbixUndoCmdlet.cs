@@ -1,6 +1,7 @@
 using System.Management.Automation;
 using System.Reflection;
 using ZabbixDR.Completers;
+using ZabbixDR.Engine;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Host;
@@ -115,7 +116,18 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
                 + "repeat the command later with -ValuesOnly.");
         }
 
-        var failure = await undo.RestoreValuesAsync(operation, cancellation);
+        DrException? failure;
+        try
+        {
+            failure = await undo.RestoreValuesAsync(operation, cancellation);
+        }
+        catch (DrException) when (undo.HasAddedValues)
+        {
+            // The committed values stay, so the results count them before the error ends the command.
+            WriteObject(undo.Results.ToList(), enumerateCollection: true);
+            throw;
+        }
+
         WriteObject(undo.Results.ToList(), enumerateCollection: true);
         if (undo.HasAddedValues)
         {

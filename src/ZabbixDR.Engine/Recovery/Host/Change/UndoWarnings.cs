@@ -41,6 +41,6 @@ internal static class UndoWarnings
 
     public static IEnumerable<string> OfChunks(IReadOnlyList<UndoPart> parts) =>
         parts.Any(part => part.Values?.IsOfDrop is true)
-            ? ["dropped chunks come back uncompressed, and the primary needs twice that disk space meanwhile"]
+            ? ["dropped chunks come back uncompressed, and take much more disk space than before"]
             : [];
 }

@@ -103,37 +103,15 @@ internal sealed class RestoreValues(UndoSource source, IReadOnlyList<UndoPart> p
     private async Task MergeAsync(
         RecoveredCopy copy, List<Reading> readings, Operation operation, CancellationToken cancellation)
     {
-        var owner = new OwnerQuery(Writer.Primary, Writer.Server, Writer.Schema);
-        foreach (var table in await Writer.ReadValueTablesAsync(cancellation).ConfigureAwait(false))
-        {
-            var own = readings.FindAll(one => copy.Stops.Contains(one.Stop) && one.Tables.Contains(table.Name));
-            if (own.Count == 0)
-            {
-                continue;
-            }
-
-            using var transaction = await Writer.OpenAsync(source.Options.Copy.TimeLimit, operation, cancellation)
-                .ConfigureAwait(false);
-            var sources = own.Select(Func<Stream, CancellationToken, Task> (one) =>
-                (rows, stop) => copy.ReadAsync(one.Stop, one.Offset + one.Tables.IndexOf(table.Name), rows, stop));
-            var isOpen = table.IsHypertable && parts.Any(part => part.Values?.MakesChunks is true);
-            var target = isOpen ? table with { Periods = null } : table;
-            var results = await new ValueMerge(transaction, Writer.Schema, target, owner) { Operation = operation }
-                .RunAsync(sources, cancellation).ConfigureAwait(false);
-            foreach (var (part, result) in own.Select(one => one.Part).Zip(results))
-            {
-                part.Source ??= copy.Plan;
-                part.ValuesFound += result.Found;
-                part.ValuesAdded += result.Added;
-            }
-
-            operation.Warn(results.Select(result => result.Warning).OfType<string>().Distinct());
-            if (results.SelectMany(result => result.MissingItems).Select(item => $"{item}").ToList() is [_, ..] items)
-            {
-                operation.Warn($"Values of {table.Name} were left out, because Zabbix has no items with these ids: "
-                    + $"{HostMistake.List(items)}. Undo their deletion first.");
-            }
-        }
+        var tables = await Writer.ReadValueTablesAsync(cancellation).ConfigureAwait(false);
+        var makesChunks = parts.Any(part => part.Values?.MakesChunks is true);
+        var outputs =
+            from table in tables
+            from one in readings
+            where copy.Stops.Contains(one.Stop) && one.Tables.Contains(table.Name)
+            let target = table.IsHypertable && makesChunks ? table with { Periods = null } : table
+            select new MergeCopy.Output(one.Part, one.Stop, one.Offset + one.Tables.IndexOf(table.Name), target);
+        await new MergeCopy(source, copy, operation).RunAsync([.. outputs], cancellation).ConfigureAwait(false);
     }
 
     // A script takes the number of values for a sign that they are there, whether or not a copy was needed.

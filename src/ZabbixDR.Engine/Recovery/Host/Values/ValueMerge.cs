@@ -20,7 +20,18 @@ internal sealed class ValueMerge(CopyTransaction transaction, ZabbixSchema schem
     private static readonly string s_merge = OwnerFunctions.ReadWith("merge-values.sql");
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
 
+    private long _added;
+
     public Operation? Operation { get; init; }
+
+    /// <summary>Whether nothing is written. The results then tell how many values would be added.</summary>
+    public bool OnlyCounts { get; init; }
+
+    /// <summary>Gets the index of the source and the most rows of the next slice. It may wait, or throw.</summary>
+    public Func<int, long, CancellationToken, Task>? BeforeSlice { get; init; }
+
+    /// <summary>Gets the index of the source, how many more of its rows are done, and how many were added.</summary>
+    public Action<int, long, long>? OnCommitted { get; init; }
 
     /// <summary>Merges the rows that each source writes to its stream, and commits.</summary>
     public async Task<IReadOnlyList<Result>> RunAsync(
@@ -38,13 +49,15 @@ internal sealed class ValueMerge(CopyTransaction transaction, ZabbixSchema schem
                 var before = transaction.RowsRead;
                 await transaction.CopyAsync(rows => source(rows, stop), "came", stop).ConfigureAwait(false);
                 var found = transaction.RowsRead - before;
-                var merged = found == 0 ? new Result(0, 0, null) : await MergeAsync(stop).ConfigureAwait(false);
+                var merged = found == 0
+                    ? new Result(0, 0, null)
+                    : await MergeAsync(results.Count, found, stop).ConfigureAwait(false);
                 results.Add(merged with { Found = found });
             }
         }
     }
 
-    private async Task<Result> MergeAsync(CancellationToken cancellation)
+    private async Task<Result> MergeAsync(int source, long found, CancellationToken cancellation)
     {
         var came = await transaction.AskAsync<long>("SELECT DISTINCT itemid FROM came;\n", cancellation)
             .ConfigureAwait(false);
@@ -53,30 +66,39 @@ internal sealed class ValueMerge(CopyTransaction transaction, ZabbixSchema schem
         var sort = For(s_sort).Replace("@placed@", table.HasPlace, StringComparison.Ordinal)
             .Replace("@items@", Array(came.Where(item => existing.Contains($"{item}"))), StringComparison.Ordinal);
         var result = (await transaction.AskAsync<Result>(sort, cancellation).ConfigureAwait(false))[^1];
-        var added = await AddSlicesAsync(cancellation).ConfigureAwait(false);
-        await transaction.SendAsync("DROP INDEX in_order; TRUNCATE came;\n", cancellation).ConfigureAwait(false);
+        var (rows, added) = await AddSlicesAsync(source, cancellation).ConfigureAwait(false);
+        OnCommitted?.Invoke(source, found - rows, 0);
+
+        // Only the commit frees the disk space of these rows.
+        await transaction.SendAsync("DROP INDEX in_order; TRUNCATE came; COMMIT AND CHAIN;\n", cancellation)
+            .ConfigureAwait(false);
         return result with { Added = added, MissingItems = [.. came.Where(item => !existing.Contains($"{item}"))] };
     }
 
     // The copy may have taken hours, so a lock is waited for, up to the command's time limit.
-    private async Task<long> AddSlicesAsync(CancellationToken cancellation)
+    private async Task<(long Rows, long Added)> AddSlicesAsync(int source, CancellationToken cancellation)
     {
         var isSame = string.Join(" AND ", table.Key.Select(column => $"there.{column} = came.{column}"));
-        var merge = For(s_merge).Replace("@same@", isSame, StringComparison.Ordinal);
-        var (added, size, told) = (0L, FirstSlice, new HashSet<string>());
+        var action = For(OnlyCounts ? "SELECT" : "INSERT INTO %1$I.@table@ SELECT *");
+        var merge = For(s_merge).Replace("@same@", isSame, StringComparison.Ordinal)
+            .Replace("@action@", action, StringComparison.Ordinal);
+        var (rows, added, size, told) = (0L, 0L, FirstSlice, new HashSet<string>());
         while (await Poll.UpTo(s_pause).UntilAsync(TryAsync, one => one.Rows == 0 || one.Added >= 0, cancellation)
             .ConfigureAwait(false) is { Rows: > 0 } slice)
         {
-            added += slice.Added;
+            (rows, added, _added) = (rows + slice.Rows, added + slice.Added, _added + slice.Added);
+            OnCommitted?.Invoke(source, slice.Rows, slice.Added);
             var fitting = slice.Rows * SliceSeconds / Math.Max(slice.Seconds, 0.001);
             size = (int)Math.Clamp(fitting, SmallestSlice, Math.Min(2 * size, LargestSlice));
-            Operation?.Show($"Adding values to {table.Name}: {added}");
+            Operation?.Show($"{(OnlyCounts ? "Counting the missing values of" : "Adding values to")} {table.Name}: "
+                + $"{_added}");
         }
 
-        return added;
+        return (rows, added);
 
         async Task<Slice> TryAsync()
         {
+            await (BeforeSlice?.Invoke(source, size, cancellation) ?? Task.CompletedTask).ConfigureAwait(false);
             var one = (await transaction.AskAsync<Slice>($"\\set size {size}\n{merge}", cancellation)
                 .ConfigureAwait(false))[^1];
             if (one is { Rows: > 0, Holders: { } holders } && told.Add(holders))

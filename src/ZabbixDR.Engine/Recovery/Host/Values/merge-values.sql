@@ -1,6 +1,7 @@
 -- Adds the next slice of the values that production lacks, in a transaction of its own, and prints the result as JSON.
 -- TimescaleDB needs the same lock to make a chunk, so Zabbix may wait for it. A slice that met a lock stays for the
--- next call. The placeholders: table; same, which compares the keys of two rows. Variable of psql: size, in rows.
+-- next call. The placeholders: table; same, which compares the keys of two rows; action, an INSERT or a mere SELECT.
+-- Variable of psql: size, in rows.
 WITH next AS MATERIALIZED (
     SELECT ctid, clock FROM came WHERE (clock / 86400, itemid, clock) >= (:position) AND NOT EXISTS (TABLE slice)
     ORDER BY clock / 86400, itemid, clock LIMIT :size
@@ -14,7 +15,7 @@ INSERT INTO slice TABLE taken;
 -- With the items and times as constants, TimescaleDB opens only their part of a compressed chunk.
 SELECT count(*) AS rows, -1 AS added, json_build_array(format('%I.@table@', :'schema')) AS tables,
     coalesce(array_to_string(max(ARRAY[clock / 86400, itemid, clock]), ', '), :'position') AS position, format(
-    'INSERT INTO %1$I.@table@ SELECT * FROM slice came WHERE NOT EXISTS (SELECT FROM %1$I.@table@ there '
+    '@action@ FROM slice came WHERE NOT EXISTS (SELECT FROM %1$I.@table@ there '
     || 'WHERE @same@ AND there.itemid = ANY (%2$L::bigint[]) AND there.clock BETWEEN %3$s AND %4$s)',
     :'schema', array_agg(DISTINCT itemid), min(clock), max(clock)) AS merge
 FROM slice \gset

@@ -1,5 +1,7 @@
 -- Makes the temporary table "came" for values of the copy, and "slice" for those that are merged next. @table@ is their
 -- table. Nothing of Zabbix stays locked while they arrive.
+-- The context of an error would quote a statement with hundreds of item ids.
+\set SHOW_CONTEXT never
 SET session_replication_role = replica;
 SET jit = off;
 SET work_mem = '64MB';

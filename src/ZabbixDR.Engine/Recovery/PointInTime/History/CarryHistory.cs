@@ -1,9 +1,11 @@
+using System.Threading.Channels;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Copy.Space;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs;
@@ -58,10 +60,12 @@ internal sealed class CarryHistory(
         var leftover = scripts;
         try
         {
-            await SendScriptsAsync(node, server, scripts, cancellation).ConfigureAwait(false);
+            var tables = await SendScriptsAsync(node, server, scripts, cancellation).ConfigureAwait(false);
+            var guard = DiskGuard.For(deployment, primary, tables, [], messages);
             leftover = server.Folder;
             var (output, restarted) = await FollowAsync(
-                node, HistoryScript.Command(server, scripts), messages, cancellation).ConfigureAwait(false);
+                node, HistoryScript.Command(server, scripts), AnswerAsync, messages, cancellation)
+                .ConfigureAwait(false);
             if (output.Result is not { } counts)
             {
                 leftover = scripts;
@@ -81,6 +85,13 @@ internal sealed class CarryHistory(
                 Restarted = restarted,
                 Elapsed = clock.Elapsed,
             };
+
+            async Task AnswerAsync(HistoryOutput.Space space)
+            {
+                var allowed = await CheckAsync(guard, space, cancellation).ConfigureAwait(false);
+                var link = new ChangingCommand("ln", "-s", $"{allowed}", $"{scripts}/answer") { User = Postgres.User };
+                await node.RunAsync(link, cancellation).ConfigureAwait(false);
+            }
         }
         finally
         {
@@ -101,7 +112,8 @@ internal sealed class CarryHistory(
         };
     }
 
-    private async Task SendScriptsAsync(
+    // Returns the quoted names of the tables of values.
+    private async Task<string[]> SendScriptsAsync(
         IChangingNode node, StandaloneServer server, string scripts, CancellationToken cancellation)
     {
         var schema = await ZabbixSchema.RequireAsync(node, Postgres, cancellation).ConfigureAwait(false);
@@ -115,19 +127,46 @@ internal sealed class CarryHistory(
         };
         await server.MakeFolderAsync(node, cancellation).ConfigureAwait(false);
         await node.RunAsync(unpack, cancellation).ConfigureAwait(false);
+        return [.. tables.Select(table => $"{schema.Quoted}.{table.Name}")];
+    }
+
+    // Returns the bytes that the script may write before it asks again.
+    private static async Task<long> CheckAsync(
+        DiskGuard guard, HistoryOutput.Space space, CancellationToken cancellation)
+    {
+        try
+        {
+            if (space.Slice is { } slice)
+            {
+                return await guard.CheckAsync(slice, space.Rest, cancellation).ConfigureAwait(false);
+            }
+
+            await guard.RequireAsync(DiskNeed.OfValues(space.Rest), cancellation).ConfigureAwait(false);
+            return 0;
+        }
+        catch (DrException failure)
+        {
+            throw failure.With($"Values and trends that this command has committed: {space.Written}.");
+        }
     }
 
     private async Task<(HistoryOutput Output, string? Restarted)> FollowAsync(
-        IChangingNode node, ChangingCommand script, IProgress<OperationMessage>? messages,
-        CancellationToken cancellation)
+        IChangingNode node, ChangingCommand script, Func<HistoryOutput.Space, Task> answer,
+        IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         var wanted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var output = new HistoryOutput(messages, () => wanted.TrySetResult());
+        var checks = Channel.CreateUnbounded<HistoryOutput.Space>();
+        var output = new HistoryOutput(messages, () => wanted.TrySetResult(), space => checks.Writer.TryWrite(space));
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         Task running = node.RunAsync(script, output.Take, stop.Token);
         try
         {
-            await Task.WhenAny(running, wanted.Task).ConfigureAwait(false);
+            while (checks.Reader.ReadAsync(stop.Token).AsTask() is var check
+                && await Task.WhenAny(running, wanted.Task, check).ConfigureAwait(false) == check)
+            {
+                await answer(await check.ConfigureAwait(false)).ConfigureAwait(false);
+            }
+
             var restarted = running.IsCompleted
                 ? null
                 : await RestartAsync(messages, cancellation).ConfigureAwait(false);

@@ -7,7 +7,9 @@ namespace ZabbixDR.Engine.Recovery.PointInTime.History;
 /// <summary>Reads the lines of carry-history.sql, and tells the user what they say.</summary>
 /// <param name="messages">Receives the progress and warnings.</param>
 /// <param name="onRestart">Is called when the script waits for a restart of the active Zabbix server.</param>
-internal sealed class HistoryOutput(IProgress<OperationMessage>? messages, Action onRestart)
+/// <param name="onSpace">Is called when the script waits for a check of the disk space.</param>
+internal sealed class HistoryOutput(
+    IProgress<OperationMessage>? messages, Action onRestart, Action<HistoryOutput.Space> onSpace)
 {
     private const int Named = 3;
 
@@ -46,6 +48,9 @@ internal sealed class HistoryOutput(IProgress<OperationMessage>? messages, Actio
             case ["restart"]:
                 onRestart();
                 break;
+            case ["space", var json]:
+                onSpace(Read<Space>(json));
+                break;
             case ["unpaired", var json]:
                 _unpaired.Add(Read<ZabbixUnpairedItem>(json));
                 break;
@@ -74,6 +79,9 @@ internal sealed class HistoryOutput(IProgress<OperationMessage>? messages, Actio
     }
 
     private void Warn(string text) => messages?.Report(new OperationMessage(IsWarning: true, text));
+
+    /// <summary>The bytes of the next slice (null before the first) and of the rest, and the rows so far.</summary>
+    internal sealed record Space(long Rest, long? Slice = null, long Written = 0);
 
     /// <summary>What the script has counted, and whether a Zabbix server goes on without the values.</summary>
     internal sealed record Counts(long Items, long Values, long Trends, bool NeedsRestart);

@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Recovery.Copy.Space;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime.History;
@@ -24,7 +25,7 @@ internal static class HistoryScript
     [
         "carry-history.sql", "begin-guarded.sql", "read-kept-schema.sql", "pair-items.sql", "compare-history.sql",
         "add-partitions.sql", "carry-slice.sql", "carry-log-positions.sql", "carry-trends.sql", "write-trends.sql",
-        "complete-trends.sql", "count-history.sql",
+        "complete-trends.sql", "count-history.sql", "check-space.sql",
     ];
 
     // It has no limit of its own: its time grows with the data, and it reports its progress.
@@ -76,6 +77,9 @@ internal static class HistoryScript
             After = Seconds(source.After),
             Target = Seconds(source.Target),
             MayRestart = mayRestart,
+
+            // The item, the clock and the nanoseconds take 25 characters.
+            RowBytes = DiskNeed.RowOverhead + 25,
             Excluded =
                 from text in source.Excluded
                 let parts = text.Split('/', 3)

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.Copy.Space;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Zabbix;
@@ -24,6 +25,7 @@ public sealed class RestoreHistory
         [
             new("From", $"{_source.Path} on {_source.Node}, which is opened read-only"),
             new("Omits", _source.Excluded),
+            DiskGuard.NotCheckedYet("the values"),
             .. QuestionPart.Essentials(
                 "nothing",
                 "all values that the database has",

@@ -1,7 +1,8 @@
 -- Carries history and trends from the kept data into this database, the primary's. "sh ask-kept" runs question.sql in
 -- the kept data. psql has no loops: a query writes a line for each turn into turns.sql.
 -- Variables of psql: schema, Zabbix's schema; settings, HistoryScript's JSON; was_unfinished.
--- Lines of output: progress|FRACTION|TEXT, unmatched|PATTERN, partition|NAME, restart, unpaired|JSON, result|JSON.
+-- Lines of output: progress|FRACTION|TEXT, unmatched|PATTERN, partition|NAME, restart, unpaired|JSON, result|JSON,
+-- and space|JSON, which waits for an answer.
 
 -- This is a superuser's session. No trigger runs in it, and see begin-guarded.sql.
 SET session_replication_role = replica;
@@ -16,8 +17,8 @@ CREATE PROCEDURE pg_temp.fail(reason text) LANGUAGE plpgsql AS $$ BEGIN RAISE EX
 SELECT $$CALL pg_temp.fail('another command carries history into this database')$$
 WHERE NOT pg_try_advisory_lock(hashtextextended('zabbixdr history', 0)) \gexec
 
-SELECT "After" AS after, "Target" AS target, "MayRestart" AS may_restart
-FROM json_to_record(:'settings') AS settings ("After" int, "Target" int, "MayRestart" bool) \gset
+SELECT "After" AS after, "Target" AS target, "MayRestart" AS may_restart, "RowBytes" AS row_bytes
+FROM json_to_record(:'settings') AS settings ("After" int, "Target" int, "MayRestart" bool, "RowBytes" int) \gset
 
 -- A table from before Zabbix 3.2 may have a dropped column before itemid.
 CREATE TEMP TABLE value_tables AS
@@ -41,17 +42,25 @@ SELECT name, is_trend, CASE WHEN is_trend THEN first ELSE greatest(first, :after
     coalesce(lead(first) OVER (PARTITION BY name ORDER BY first), 2147483647) AS next
 FROM value_tables, generate_series(
     :after / 3600 * 3600, greatest(:after, :kept_end), 3600 * greatest(6, (:kept_end - :after) / 3600 / 200)) first;
-CREATE TEMP TABLE pieces (name text, hour int, is_free bool, old bigint, new bigint, first int, last int, rows bigint);
+CREATE TEMP TABLE pieces (
+    name text, hour int, is_free bool, old bigint, new bigint, first int, last int, rows bigint, bytes bigint);
 CREATE TEMP TABLE log_ends (name text, new bigint, last int);
 SELECT format('\set name %s \set first %s \set next %s \i compare-history.sql', name, first, next)
 FROM periods WHERE NOT is_trend ORDER BY first, name \g turns.sql
 \i turns.sql
+SELECT coalesce(sum(bytes), 0) AS rest, 0 AS allowed, now() AS checked FROM pieces \gset
+SELECT :rest > 0 AS is_missing \gset
+\if :is_missing
+    SELECT 'space|' || json_build_object('Rest', :rest);
+    \set allowed `sh await-answer`
+\endif
 \i add-partitions.sql
 
 -- 3. Carry it, in slices of one transaction each.
 CREATE TEMP TABLE slices AS
 SELECT row_number() OVER (ORDER BY hour, name, is_free, part) AS number, name, hour, is_free, sum(rows) AS rows,
-    array_agg(old) AS olds, array_agg(new) AS news, array_agg(first) AS firsts, array_agg(last) AS lasts
+    sum(bytes) AS bytes, array_agg(old) AS olds, array_agg(new) AS news,
+    array_agg(first) AS firsts, array_agg(last) AS lasts
 FROM (
     SELECT *, div(sum(rows + 10) OVER (PARTITION BY hour, name, is_free ORDER BY new, first), 250000) AS part
     FROM pieces ORDER BY hour, name, is_free, new, first) numbered

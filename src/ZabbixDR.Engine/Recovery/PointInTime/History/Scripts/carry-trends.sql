@@ -19,5 +19,7 @@ FROM came JOIN pairs ON old = itemid AND new IS NOT NULL LEFT JOIN LATERAL (
     WHERE there.itemid = new AND there.clock = came.clock AND there.clock >= :first AND there.clock < :next OFFSET 0
 ) there (had_num, had_avg) ON TRUE
 WHERE num > coalesce(had_num, 0);
+SELECT count(*) * (:row_bytes + 28) AS bytes FROM better \gset
+\i check-space.sql
 \i write-trends.sql
 COMMIT;
