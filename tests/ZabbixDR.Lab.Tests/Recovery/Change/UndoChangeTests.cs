@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>Changes that were made through Zabbix's API are undone, and the API shows the result.</summary>
@@ -187,6 +189,68 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         await WaitForValueAsync(item);
         Assert.Equal(process.Output, (await Lab.ExecCheckedAsync(Trapper.Sender, "sh", "-c", ProxyProcess)).Output);
         await Lab.ResetAsync();
+    }
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task Rows_that_do_not_fit_are_refused_and_a_repeat_needs_space_only_for_the_missing_ones()
+    {
+        try
+        {
+            await RestoreOntoSmallDisksAsync();
+        }
+        finally
+        {
+            await Lab.ResetAsync();
+        }
+    }
+
+    private async Task RestoreOntoSmallDisksAsync()
+    {
+        const int Rows = 200_000;
+        var item = await _frontend.CreateTrapperItemAsync((await _frontend.CreateHostsAsync("full"))[0], "load");
+        var first = DateTimeOffset.UtcNow.ToUnixTimeSeconds() - Rows;
+        await QueryAsync(
+            $"INSERT INTO history_uint SELECT {item}, {first} + n, n, n FROM generate_series(1, {Rows}) n");
+        var since = $"{DateTimeOffset.UtcNow:O}";
+        await QueryAsync($"DELETE FROM history_uint WHERE itemid = {item}");
+        var deletion = fixture.Session.Run($"Find-PgRecoveryTarget '{since}' -Table history_uint -ArchiveWal").Require()
+            .As<PgWalTransaction>().Single(one => one.Changes.Any(change => change.Deleted == Rows));
+        var small = new SmallTablespace(Lab, _leader);
+        await small.CreateAsync();
+
+        await small.LeaveAsync(small.Standby, 15);
+        var refused = UndoDeletion().SingleError;
+        Assert.StartsWith("DiskSpaceMissing,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.Contains($"/mnt/small on {small.Standby} has", refused.Exception.Message, StringComparison.Ordinal);
+        Assert.Equal(0, await CountAsync());
+
+        // A constraint lets a late slice fail.
+        await small.LeaveAsync(small.Standby, 200);
+        await QueryAsync($"ALTER TABLE history_uint ADD CONSTRAINT late CHECK (itemid <> {item} OR ns < {Rows})");
+        var failed = UndoDeletion();
+        var committed = await CountAsync();
+        var partial = Assert.Single(failed.As<ZabbixChangeUndo>());
+        Assert.InRange(committed, Rows - 50_000, Rows - 1);
+        Assert.Equal((committed, committed), (partial.Values, partial.ValuesAdded));
+        Assert.DoesNotContain("INSERT", failed.SingleError.Exception.Message, StringComparison.Ordinal);
+
+        await QueryAsync("ALTER TABLE history_uint DROP CONSTRAINT late");
+        await small.LeaveAsync(_leader, 15);
+        var rest = Assert.Single(UndoDeletion().Require().As<ZabbixChangeUndo>());
+        Assert.Equal((Rows, Rows - committed, Rows), (rest.Values, rest.ValuesAdded, await CountAsync()));
+
+        await small.LeaveAsync(_leader, 15);
+        var table = fixture.Session.Run(
+            "$ConfirmPreference = 'None'; $null = Invoke-PgBackRestBackup Incr; "
+                + "Restore-PgTable history_uint -Latest -NewName second").SingleError;
+        Assert.StartsWith("TableRoomMissing,", table.FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.Contains($"/mnt/small on {_leader} has", table.Exception.Message, StringComparison.Ordinal);
+
+        ScriptRun UndoDeletion() => fixture.Session.Run($"param($one) $one | {Undo}", deletion);
+
+        async Task<long> CountAsync() => long.Parse(
+            await QueryAsync($"SELECT count(*) FROM history_uint WHERE itemid = {item}"), CultureInfo.InvariantCulture);
     }
 
     private Task WaitForValueAsync(string item)
