@@ -23,6 +23,7 @@ public sealed partial class RootScriptsTests
         ["copy-timeline.sh"] = "run by the database's user",
         ["standalone-server.sh"] = "run by the database's user",
         ["carry-history.sh"] = "run by the database's user",
+        ["CarryHistory.cs"] = "run by the database's user",
         ["seed-copy.sh"] = "run by the database's user",
         ["temporary-copy.sh"] = "run by the database's user",
         ["link-wal.sh"] = "run by the database's user",
