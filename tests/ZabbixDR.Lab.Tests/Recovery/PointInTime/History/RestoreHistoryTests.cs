@@ -80,6 +80,14 @@ public sealed class RestoreHistoryTests(LabFixture fixture) : HistoryGround(fixt
         Assert.Contains("matches /old/r_al", run.SingleError.Exception.Message, StringComparison.Ordinal);
         var kept = await KeptStateAsync(result.KeptData!);
 
+        var small = new SmallTablespace(Lab, Leader);
+        await small.CreateAsync();
+        await small.LeaveAsync(Leader, 40);
+        var refused = Run("Restore-ZabbixHistory").SingleError;
+        Assert.StartsWith("DiskSpaceMissing,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.Equal("0", await QueryAsync($"SELECT count(*) FROM history_uint WHERE itemid = {again}"));
+        await small.LeaveAsync(Leader, 250);
+
         await planted.ForgetAsync();
         var carrying = UntilAsync($"EXISTS (SELECT FROM history_uint WHERE itemid = {again})");
         Fixture.Session.RunAndStop(carrying, "Get-PgKeptData | Restore-ZabbixHistory -Confirm:$false");
@@ -95,6 +103,7 @@ public sealed class RestoreHistoryTests(LabFixture fixture) : HistoryGround(fixt
         Assert.Equal("zabbix", await QueryAsync("SELECT tableowner FROM pg_tables WHERE tablename = 'made later'"));
         Assert.Equal(kept, await KeptStateAsync(result.KeptData!));
 
+        await small.LeaveAsync(Leader, 5);
         var nothing = Carry();
         Assert.Equal((0, 0, null), (nothing.Values, nothing.Trends, nothing.Restarted));
         await LeftNothingAsync();
