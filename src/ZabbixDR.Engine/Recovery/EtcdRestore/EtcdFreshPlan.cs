@@ -103,7 +103,12 @@ public static class EtcdFreshPlan
                 .. EtcdRestorePlan.ObserveNodes(state, members, patronis, first),
             ],
         };
-        return leader.AddTo(draft, state.Leftovers);
+        return draft with
+        {
+            Title = leader.AddTo(draft.Title),
+            Steps = leader.AddTo(draft.Steps),
+            Observed = [.. draft.Observed, .. leader.Observe(state.Leftovers)],
+        };
     }
 
     /// <summary>The procedure: all steps, in order.</summary>

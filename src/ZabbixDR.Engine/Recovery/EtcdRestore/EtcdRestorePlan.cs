@@ -120,7 +120,12 @@ public static class EtcdRestorePlan
             Loses = losses.Length > 0 ? losses : null,
             Observed = [.. ObserveSnapshot(own, file, content), .. ObserveNodes(state, members, patronis, first)],
         };
-        return leader?.AddTo(draft, state.Leftovers) ?? draft;
+        return leader is null ? draft : draft with
+        {
+            Title = leader.AddTo(draft.Title),
+            Steps = leader.AddTo(draft.Steps),
+            Observed = [.. draft.Observed, .. leader.Observe(state.Leftovers)],
+        };
     }
 
     /// <summary>The procedure: all steps, in order.</summary>

@@ -99,13 +99,15 @@ internal sealed record RestoreLeader(string Name, NewestData? Measured = null)
 
     public PatroniToReplace In(IEnumerable<PatroniToReplace> patronis) => patronis.First(one => one.Node.Name == Name);
 
-    /// <summary>Adds this choice to a plan that was made for its server.</summary>
-    public PlanDraft AddTo(PlanDraft draft, RunLeftovers found) => Measured is null ? draft : draft with
-    {
-        Title = $"{draft.Title}, and make {Name} the primary",
-        Steps = Doubt is null ? [.. draft.Steps.SelectMany(WithVerification)] : draft.Steps,
-        Observed = [.. draft.Observed, .. found.Servers.Select(Observe)],
-    };
+    /// <summary>The title of a plan that was made for this server.</summary>
+    public string AddTo(string title) => Measured is null ? title : $"{title}, and make {Name} the primary";
+
+    /// <summary>Its steps, which verify a choice that no operator has made.</summary>
+    public IReadOnlyList<DrPlanStep> AddTo(IReadOnlyList<DrPlanStep> steps) =>
+        Measured is null || Doubt is not null ? steps : [.. steps.SelectMany(WithVerification)];
+
+    public IEnumerable<DrObservation> Observe(RunLeftovers found) =>
+        Measured is null ? [] : found.Servers.Select(Observe);
 
     // Once every Patroni is frozen, no server can write more.
     private IEnumerable<DrPlanStep> WithVerification(DrPlanStep step) =>
