@@ -7,7 +7,7 @@ namespace ZabbixDR.Lab;
 internal static class FaultTable
 {
     private const string NoSpace =
-        @"disk space|no space|space left|(disk|file system).* full\b|[\d.]+ ?\w*B (is )?free|\bfree: .*\d %";
+        @"disk space|no space|space left|(disk|file system).* full\b|[\d.]+ ?\w*B (is |are )?free|\bfree: .*\d %";
     private const string Password = "authentication failed|invalid user"
         + "|(wrong|another) password|password (is|was) (wrong|refused)|refuses the password";
     private const string Expired = "certificate.*(expir|verify failed)|expir.*certificate";
