@@ -102,7 +102,7 @@ internal sealed class WalSearchBenchmark(TwoSiteLab lab, string leader, string s
             }
 
             Duel.Row("by hand, s", theirs.Select(time => time.TotalSeconds));
-            Duel.Row($"search {filter}, s", ours.Select(one => one.Elapsed.TotalSeconds));
+            Duel.Row($"{$"search {filter}".TrimEnd()}, s", ours.Select(one => one.Elapsed.TotalSeconds));
             return (Duel.Row("time, ratio", ours.Zip(theirs, (one, time) => one.Elapsed / time)), ours);
         }
     }
