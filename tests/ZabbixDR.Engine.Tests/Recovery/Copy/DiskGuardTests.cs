@@ -1,17 +1,16 @@
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Recovery.Copy.Space;
+using ZabbixDR.Engine.Tests.PgBackRest;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Copy;
 
-public sealed class DiskGuardTests : IProgress<OperationMessage>
+public sealed class DiskGuardTests
 {
     private const long MiB = 1 << 20, GiB = 1 << 30;
 
-    private readonly List<OperationMessage> _messages = [];
+    private readonly Collected<OperationMessage> _messages = [];
     private int _reads;
-
-    public void Report(OperationMessage value) => _messages.Add(value);
 
     [Fact]
     public void Rows_and_WAL_add_up_on_one_file_system_and_only_the_primary_has_the_temporary_table()
@@ -140,7 +139,7 @@ public sealed class DiskGuardTests : IProgress<OperationMessage>
     {
         var away = DrException.Of(DrErrorKind.Unreachable, "b", "Connecting", "no route", "Start it.");
         var guard = new DiskGuard(
-            ["a", "b"], (node, _) => node == "a" ? Task.FromResult(Server(node, GiB)) : throw away, this);
+            ["a", "b"], (node, _) => node == "a" ? Task.FromResult(Server(node, GiB)) : throw away, _messages);
 
         await guard.RequireAsync(DiskNeed.OfValues(MiB), default);
         await guard.CheckAsync(MiB, MiB, default);
@@ -161,5 +160,5 @@ public sealed class DiskGuardTests : IProgress<OperationMessage>
             _reads++;
             return Task.FromResult(read());
         },
-        this);
+        _messages);
 }
