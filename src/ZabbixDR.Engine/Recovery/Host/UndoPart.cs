@@ -24,7 +24,14 @@ internal sealed class UndoPart(IMistake mistake, RecoveryPath path)
     public bool HasConfiguration { get; init; } = true;
 
     /// <summary>The values to compare with production, if they are known without its configuration.</summary>
-    public ValueSelection? Values { get; init; }
+    /// <remarks>
+    /// A file without a name may have been a table of the configuration. If items have come back, their values count.
+    /// </remarks>
+    public ValueSelection? Values
+    {
+        get => field is { IsOfUnnamedFiles: true } && Result.Items.Count > 0 ? null : field;
+        init;
+    }
 
     /// <summary>Whether it only deleted values, and no user has asked Zabbix for that.</summary>
     public bool IsOfHousekeeper =>

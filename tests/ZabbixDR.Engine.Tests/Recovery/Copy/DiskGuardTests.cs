@@ -83,6 +83,20 @@ public sealed class DiskGuardTests
     }
 
     [Fact]
+    public async Task A_write_that_is_larger_than_its_estimate_is_still_checked()
+    {
+        var free = GiB;
+        var guard = Guard(() => Server("a", free));
+        await guard.RequireAsync(DiskNeed.OfValues(MiB), default);
+        guard.Count(2 * MiB);
+        free = MiB;
+
+        var stop = await Assert.ThrowsAsync<DrException>(() => guard.BeforeSliceAsync(MiB, default));
+
+        Assert.Equal("DiskSpaceMissing", stop.Id);
+    }
+
+    [Fact]
     public async Task A_write_stops_with_its_reserve_left_if_something_else_takes_the_space()
     {
         var free = 3 * GiB;

@@ -127,6 +127,32 @@ public sealed class TemporaryCopyTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_item_that_was_deleted_with_SQL_gets_its_values_although_a_table_of_it_was_rewritten()
+    {
+        await QueryAsync(
+            """
+            INSERT INTO hosts (hostid, host, status) VALUES (900002, 'rewritten', 1);
+            INSERT INTO items (itemid, hostid, type, key_, value_type) VALUES (900002, 900002, 2, 'text', 4);
+            INSERT INTO item_tag (itemtagid, itemid, tag) VALUES (900002, 900002, 'tag');
+            INSERT INTO history_text SELECT 900002, extract(epoch FROM now()) - n, 'v', 0 FROM generate_series(1, 7) n
+            """);
+        await BackUpAsync(["--type=full"]);
+        var xid = await QueryAsync(
+            "WITH tags AS (DELETE FROM item_tag WHERE itemid = 900002), "
+            + "gone AS (DELETE FROM items WHERE itemid = 900002) SELECT txid_current()");
+        await QueryAsync("DELETE FROM history_text WHERE itemid = 900002");
+
+        // The undo reads the WAL of a few seconds around the deletion, which must not show the rewrite.
+        await Task.Delay(TimeSpan.FromSeconds(7));
+        await QueryAsync("CLUSTER item_tag USING item_tag_pkey");
+        await _pgBackRest.ArchiveWalAsync(_leader);
+
+        fixture.Session.Run($"Undo-ZabbixChange {xid} -Confirm:$false").Require();
+
+        Assert.Equal("7", await QueryAsync("SELECT count(*) FROM history_text WHERE itemid = 900002"));
+    }
+
+    [Fact]
     public async Task Where_that_copy_cannot_be_read_another_is_made_and_a_warning_says_why()
     {
         await BackUpAsync("--type=diff");

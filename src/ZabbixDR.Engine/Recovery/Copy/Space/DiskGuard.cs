@@ -65,7 +65,8 @@ internal sealed class DiskGuard(
     /// <param name="cancellation">Ends the wait.</param>
     public async Task BeforeSliceAsync(long slice, CancellationToken cancellation)
     {
-        var next = Math.Min(slice, _whole - _written);
+        // Once more was written than estimated, any slice may be missing.
+        var next = _written > _whole ? slice : Math.Min(slice, _whole - _written);
         if (next > 0 && (_written + next > _checkAt || _sinceCheck.Elapsed >= s_interval))
         {
             _checkAt = _written + await CheckAsync(next, _whole - _written, cancellation).ConfigureAwait(false);

@@ -93,7 +93,11 @@ internal sealed class DescribeChanges(ZabbixWriter writer, UndoOptions options, 
             ? DeletedValues.TablesOf([found], writer.Tables)
             : null;
         var files = DeletedValues.DroppedChunks(found, writer.Tables);
-        var unnamed = one.HasEntries ? [] : DeletedValues.UnnamedFiles(found, writer.Tables);
+
+        // With -ValuesOnly, no restored items tell that the transaction was one of the configuration.
+        var isOfItems = options.IsValuesOnly && found is not null
+            && found.Changes.Select(writer.Tables.NameOf).OfType<string>().Any(TableKinds.IsConfiguration);
+        var unnamed = one.HasEntries || isOfItems ? [] : DeletedValues.UnnamedFiles(found, writer.Tables);
         return options switch
         {
             { SkipsValues: true } => null,
@@ -104,7 +108,11 @@ internal sealed class DescribeChanges(ZabbixWriter writer, UndoOptions options, 
                 ValueSelection.Of(cleared.Select(item => item.Entry.ResourceId ?? 0)) with { Tables = tables },
             _ when unnamed.Count > 0 && deleted.Count == 0 => ValueSelection.DeletedFrom(unnamed),
             _ when deleted.Count > 0 && (unnamed.Count > 0 || !HasConfiguration(one)) =>
-                ValueSelection.Deleted(deleted.Sum(change => change.Deleted)) with { Tables = tables },
+                ValueSelection.Deleted(deleted.Sum(change => change.Deleted)) with
+                {
+                    Tables = tables,
+                    IsOfUnnamedFiles = unnamed.Count > 0,
+                },
             { IsValuesOnly: true } when HasConfiguration(one) =>
                 ValueSelection.OfChangedItems(writer.Schema, one.Change.Xid, []),
             _ => null,

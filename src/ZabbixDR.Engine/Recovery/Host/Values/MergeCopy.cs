@@ -61,7 +61,11 @@ internal sealed class MergeCopy(UndoSource source, RecoveredCopy copy, Operation
         foreach (var table in batches.GroupBy(one => one.Output.Table.Name))
         {
             var results = await MergeAsync([.. table], guard: null, cancellation).ConfigureAwait(false);
-            missing += table.Zip(results, (batch, result) => batch.BytesOf(result.Added)).Sum();
+
+            // Transactions that read the same items find the same values missing, so only the largest share counts.
+            missing += table.Zip(results, (batch, result) => (batch.Output.Part, Bytes: batch.BytesOf(result.Added)))
+                .GroupBy(one => one.Part.Values?.Items ?? (object)one.Part)
+                .Sum(same => same.GroupBy(one => one.Part).Max(part => part.Sum(one => one.Bytes)));
         }
 
         await guard.RequireAsync(NeedOf(missing, batches), cancellation).ConfigureAwait(false);

@@ -9,6 +9,9 @@ internal sealed record ValueSelection(string Choice)
 {
     private static readonly string s_read = EmbeddedText.Read("read-values.sql");
 
+    /// <summary>The ids of the items whose values are all read, with commas; null for another selection.</summary>
+    public string? Items { get; private init; }
+
     /// <summary>The only tables that can lack values; null if any can.</summary>
     public IReadOnlyCollection<string>? Tables { get; init; }
 
@@ -22,7 +25,7 @@ internal sealed record ValueSelection(string Choice)
     public bool IsOfDrop { get; init; }
 
     /// <summary>Whether it is not known yet that the deleted rows were values.</summary>
-    public bool IsOfUnnamedFiles { get; private init; }
+    public bool IsOfUnnamedFiles { get; init; }
 
     /// <summary>The only files that are read: those of dropped chunks, or old files with deleted rows.</summary>
     public IReadOnlyList<uint> Files { get; private init; } = [];
@@ -30,8 +33,11 @@ internal sealed record ValueSelection(string Choice)
     public static ValueSelection Dropped(IReadOnlyList<uint> files) =>
         new("SELECT '' AS items \\gset\n") { Files = files, IsOfDrop = true, MakesChunks = true };
 
-    public static ValueSelection Of(IEnumerable<long> items) =>
-        new($"SELECT '{{{string.Join(',', items)}}}' AS items \\gset\n");
+    public static ValueSelection Of(IEnumerable<long> items)
+    {
+        var list = string.Join(',', items);
+        return new($"SELECT '{{{list}}}' AS items \\gset\n") { Items = list };
+    }
 
     /// <summary>The rows that the transaction itself deleted. No index leads to them.</summary>
     public static ValueSelection Deleted(long rows) => new("SELECT '' AS items \\gset\n") { DeletedRows = rows };

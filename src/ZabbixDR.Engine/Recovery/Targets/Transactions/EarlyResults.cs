@@ -11,7 +11,9 @@ internal sealed class EarlyResults(
     Func<IReadOnlyList<PgWalTransaction>, Task<IReadOnlyList<PgWalTransaction>>> select,
     IProgress<PgWalTransaction> receiver)
 {
-    private PgLsn? _last;
+    // Later WAL may show that a dropped relation was a partition of the table that is searched. That result is then
+    // out of order, but must not be lost.
+    private readonly HashSet<PgLsn> _reported = [];
 
     /// <param name="all">The transactions so far.</param>
     /// <param name="newest">The time of the newest commit so far.</param>
@@ -30,7 +32,7 @@ internal sealed class EarlyResults(
             if (result.Lsn <= settled[^1].Lsn)
             {
                 receiver.Report(result);
-                _last = result.Lsn;
+                _reported.Add(result.Lsn);
             }
         }
 
@@ -43,5 +45,5 @@ internal sealed class EarlyResults(
 
     /// <summary>The results that were not handed over yet.</summary>
     public List<PgWalTransaction> Unreported(IEnumerable<PgWalTransaction> results) =>
-        [.. results.Where(one => !(one.Lsn <= _last))];
+        [.. results.Where(one => !_reported.Contains(one.Lsn))];
 }

@@ -204,6 +204,17 @@ public sealed class ZabbixTransactionTests
     }
 
     [Fact]
+    public async Task A_transaction_that_matches_only_after_later_results_have_appeared_is_still_returned()
+    {
+        var (drop, deletion) = (Transaction(3, 0, "history:1"), Transaction(4, 1, "hosts:1"));
+        var results = new EarlyResults(s_search, s_tables, Task.FromResult, new Collected<PgWalTransaction>());
+
+        await results.OfferAsync([deletion], s_start.AddHours(1));
+
+        Assert.Equal([drop], results.Unreported([drop, deletion]));
+    }
+
+    [Fact]
     public void The_entries_of_discovery_go_to_the_earlier_transactions_that_deleted_as_many_objects()
     {
         ZabbixAuditEntry[] entries =
