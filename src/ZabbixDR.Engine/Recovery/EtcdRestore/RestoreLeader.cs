@@ -116,7 +116,8 @@ internal sealed record RestoreLeader(string Name, NewestData? Measured = null)
     private static DrObservation Observe(ServerData server) => new("WAL", NewestData.Describe(server));
 
     private static bool NeedsFiles(DeploymentState state) =>
-        state.Writers.Count == 0 && state.Servers.Any(server => server.Postgres.Status is null);
+        state.Writers.Count == 0
+        && state.Servers.Any(server => server.Postgres.Unknown is not null || server.Postgres.Status is null);
 
     /// <error>No server accepts writes, and the sources disagree on which one has the newest data.</error>
     private static DrException NewestDataUnclear(RestoreLeader best, WalSources sources) => DrException.Of(

@@ -137,8 +137,7 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
     /// Minimum number of deleted rows, for transactions that dropped or truncated nothing. With -All, inserted and
     /// updated rows count too. Default: 0.
     /// </summary>
-    [Parameter]
-    [ValidateRange(0, long.MaxValue)]
+    [Parameter, ValidateRange(0, long.MaxValue)]
     public long MinimumRows { get; set; }
 
     /// <summary>
@@ -194,11 +193,7 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
             Timeline = Timeline,
             NamesFrom = NamesFrom,
             TimeLimit = Timeout,
-
-            // A command further down the pipeline, or behind a function, could start a restore during the search.
-            Early = MyInvocation is { CommandOrigin: CommandOrigin.Runspace, PipelineLength: 1 }
-                ? new Progress<PgWalTransaction>(one => WriteObject(one))
-                : null,
+            Early = EarlyOutput<PgWalTransaction>(),
         };
         using var progress = Progress("Looking for transactions in the archived WAL");
         var found = await FindTransactions.RunAsync(Deployment, search, progress, Messages(), cancellation);
