@@ -350,7 +350,8 @@ public sealed class BackupFailureTests(LabFixture fixture)
             $"""
             mkdir /var/tmp/other && cd /var/tmp/other
             {fixture.Lab.HostPaths.PostgresPrograms}/initdb -D data >initdb.log
-            printf '[global]\nrepo1-path=/var/tmp/other/repository\nlock-path=/var/tmp/other/lock\n[zabbix-cluster]\npg1-path=/var/tmp/other/data\n' >pgbackrest.conf
+            printf '[global]\nrepo1-path=/var/tmp/other/repository\nlock-path=/var/tmp/other/lock\n' >pgbackrest.conf
+            printf '[zabbix-cluster]\npg1-path=/var/tmp/other/data\n' >>pgbackrest.conf
             pgbackrest --config=/var/tmp/other/pgbackrest.conf --stanza=zabbix-cluster --no-online --log-level-file=off stanza-create
             """;
         try

@@ -151,7 +151,8 @@ public sealed class PgBackRestStanzaTests(LabFixture fixture)
             set -e
             rm -rf /srv/other; install -d -o postgres -g postgres /srv/other /srv/other/log
             runuser -u postgres -- {fixture.Lab.HostPaths.PostgresPrograms}/initdb -D /srv/other/data >/dev/null
-            printf '[global]\nrepo1-path=/srv/other/repo\nlock-path=/srv/other/lock\n[zabbix-cluster]\npg1-path=/srv/other/data\n' >/srv/other/conf
+            printf '[global]\nrepo1-path=/srv/other/repo\nlock-path=/srv/other/lock\n' >/srv/other/conf
+            printf '[zabbix-cluster]\npg1-path=/srv/other/data\n' >>/srv/other/conf
             runuser -u postgres -- pgbackrest --config=/srv/other/conf --no-online --stanza=zabbix-cluster stanza-create
             """;
         var leader = await fixture.Lab.LeaderAsync();
