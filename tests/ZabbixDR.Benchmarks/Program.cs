@@ -37,7 +37,7 @@ if (args is ["--help"] or ["-h"])
           --only A[,B]     those only; all by default
           --rounds N       how many pairs of runs; 5 by default, and one before that is thrown away
           --gib N          recovery: how much the database is made to grow first; not at all by default
-          --rows N         history: how many values are carried, and a tenth of them; 10000000 by default
+          --rows N         history and undo-values: how many values come back; 10000000 by default
           --history N      undo: how many MB of history the database gets; 5000 by default
           --module PATH    undo: the ZabbixDR.psd1 of another build to compare with
           --checkout PATH  edit: another checkout to compare with, after dotnet restore
@@ -69,7 +69,7 @@ foreach (var (name, run) in new (string, Func<int, Task<bool>>)[]
     ("history", rounds => HistoryBenchmark.RunAsync(rounds, rows)),
     ("undo", rounds => UndoBenchmark.RunAsync(rounds, history, Option("--module"))),
     ("undo-hosts", UndoHostsBenchmark.RunAsync),
-    ("undo-values", _ => UndoValuesBenchmark.RunAsync()),
+    ("undo-values", rounds => UndoValuesBenchmark.RunAsync(rounds, rows)),
     ("search", rounds => SearchBenchmark.RunAsync(rounds, wal)),
     ("wal-search", rounds => WalSearchBenchmark.RunAsync(rounds, wal)),
     ("failover", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new QuorumLost(lab))),

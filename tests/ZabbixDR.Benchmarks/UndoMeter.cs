@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using ZabbixDR.Lab;
 using ZabbixDR.Lab.Tests;
@@ -53,8 +54,7 @@ internal sealed class UndoMeter(TwoSiteLab lab, string leader, string state)
     {
         var before = await SqlAsync(query);
         await using var calls = await PgBackRestCalls.StartAsync(lab);
-        var parents = lab.Plan.WithRole(LabPlan.PostgresRole)
-            .Select(host => lab.HostFile(host.Name, Path.GetDirectoryName(lab.HostPaths.PostgresData)!)).ToList();
+        var parents = DataParents();
         var usual = parents.SelectMany(Directory.GetDirectories).ToList();
         var command = $"Import-Clixml '{FileOf(mistake)}' | Undo-ZabbixChange";
         var run = ModuleCandidate.Of(lab, state, command, module).RunAsync();
@@ -84,12 +84,39 @@ internal sealed class UndoMeter(TwoSiteLab lab, string leader, string state)
     public async Task BackUpAsync()
     {
         // A backup waits only a minute for its WAL.
+        await SettleAsync();
+        await ModuleCandidate.Of(lab, state, "Invoke-PgBackRestBackup Full").RunAsync();
+    }
+
+    /// <summary>Waits until the archiver and the standby have all WAL.</summary>
+    public async Task SettleAsync()
+    {
         var segment = await SqlAsync("SELECT pg_walfile_name(pg_switch_wal())");
         var isArchived = $"SELECT last_archived_wal >= '{segment}' FROM pg_stat_archiver";
         await Wait.UntilAsync(
             "the archiver", s_limit, async _ => await SqlAsync(isArchived) == "t" ? null : segment, default);
         await lab.WaitHealthyAsync(s_limit);
-        await ModuleCandidate.Of(lab, state, "Invoke-PgBackRestBackup Full").RunAsync();
+    }
+
+    /// <summary>The time of an undo from the moment at which its copy is recovered, and begins to print rows.</summary>
+    public async Task<TimeSpan> AfterCopyAsync(string command)
+    {
+        var parents = DataParents();
+        var run = RunAsync(command);
+        while (!parents.SelectMany(Directory.GetDirectories).Any(HasRows))
+        {
+            if (await Task.WhenAny(run, Task.Delay(50)) == run)
+            {
+                await run;
+                throw new InvalidOperationException("the copy was not seen");
+            }
+        }
+
+        var clock = Stopwatch.StartNew();
+        await run;
+        return clock.Elapsed;
+
+        static bool HasRows(string folder) => Directory.EnumerateFiles(folder, "rows.*").Any();
     }
 
     public async Task<TimeSpan> RunAsync(string command) =>
@@ -101,6 +128,12 @@ internal sealed class UndoMeter(TwoSiteLab lab, string leader, string state)
         var du = new Candidate("du", ["sh", "-c", "du -skc \"$@\" | tail -n 1 | cut -f 1", "sh", .. folders]);
         return folders.Length == 0 ? 0 : long.Parse((await du.RunAsync()).Output, CultureInfo.InvariantCulture);
     }
+
+    private List<string> DataParents() =>
+    [
+        .. lab.Plan.WithRole(LabPlan.PostgresRole)
+            .Select(host => lab.HostFile(host.Name, Path.GetDirectoryName(lab.HostPaths.PostgresData)!)),
+    ];
 
     private string FileOf(string mistake) => Path.Combine(state, $"{mistake}.xml");
 }

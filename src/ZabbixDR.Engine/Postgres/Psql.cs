@@ -124,6 +124,10 @@ internal sealed partial record Psql(PostgresSettings Server, params string[] Sta
 
     public ChangingCommand ToChanging() => (ChangingCommand)Complete(new ChangingCommand(Program, Arguments));
 
+    /// <summary>The changing command, as the arguments of a shell script that runs it.</summary>
+    public ChangingCommand Through(string script) =>
+        (ChangingCommand)Complete(new ChangingCommand("sh", ["-c", script, "sh", Program, .. Arguments]));
+
     /// <summary>Runs a call that only reads, and returns its trimmed output.</summary>
     public async Task<string> ReadAsync(INode node, CancellationToken cancellation) =>
         (await node.RunAsync(ToObserving(), cancellation).ConfigureAwait(false)).Output.Trim();

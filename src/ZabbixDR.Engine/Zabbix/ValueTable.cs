@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace ZabbixDR.Engine.Zabbix;
 
 /// <summary>A table of Zabbix's history or trends.</summary>
@@ -16,16 +14,11 @@ internal sealed record ValueTable(
     /// <summary>The columns that identify a value.</summary>
     public IReadOnlyList<string> Key => Columns.Contains("ns") ? ["itemid", "clock", "ns"] : ["itemid", "clock"];
 
-    /// <summary>An SQL condition on the column <c>clock</c>: a partition or chunk for that time exists.</summary>
-    public string HasPlace
-    {
-        get
-        {
-            var ranges = Joined(Periods ?? [new Period(null, null)]).Select(
-                one => string.Create(CultureInfo.InvariantCulture, $"clock >= {one.From} AND clock < {one.To}"));
-            return $"({string.Join(" OR ", ranges.DefaultIfEmpty("FALSE"))})";
-        }
-    }
+    /// <summary>Its compression policy; null if it has none that runs and goes by the time of the values.</summary>
+    public CompressionPolicy? Compression { get; init; }
+
+    /// <summary>The times for which a partition or chunk exists, in order. <c>To</c> is the second after one.</summary>
+    public IReadOnlyList<(long From, long To)> FindPlaces() => Joined(Periods ?? [new Period(null, null)]);
 
     // Years of daily partitions become one range.
     private static List<(long From, long To)> Joined(IEnumerable<Period> periods)

@@ -10,7 +10,11 @@ namespace ZabbixDR.Engine.Zabbix;
 /// </summary>
 internal static class ValueTables
 {
-    private static readonly string s_query = Hypertables.Script + EmbeddedText.Read("find-value-tables.sql");
+    /// <summary>Sets psql's variable <c>ratios</c>. It needs the variable <c>has_timescaledb</c>.</summary>
+    public static readonly string RatioScript = EmbeddedText.Read("find-compression-ratios.sql");
+
+    private static readonly string s_query =
+        Hypertables.Script + RatioScript + EmbeddedText.Read("find-value-tables.sql");
 
     public static async Task<IReadOnlyList<ValueTable>> ReadAsync(
         INode node, PostgresSettings server, ZabbixSchema schema, CancellationToken cancellation) =>

@@ -1,6 +1,19 @@
 -- Lists the tables of Zabbix's history and trends as JSON, on one line. It reads only the catalog, so a superuser may
 -- run it. Zabbix's upgrade to primary keys leaves a table with the suffix _old, which it no longer uses.
--- Variables of psql: schema, Zabbix's schema; those of list-hypertables.sql.
+-- Variables of psql: schema, Zabbix's schema; those of list-hypertables.sql and find-compression-ratios.sql.
+
+-- A policy with compress_created_before leaves a chunk that was just made again alone. Zabbix gives TimescaleDB the
+-- Unix time as the present. That function is the owner's, so it is not called.
+SELECT '{}' AS policies, current_setting('timescaledb.license', true) IS NOT DISTINCT FROM 'timescale'
+    AND to_regclass('timescaledb_information.jobs') IS NOT NULL AS may_compress \gset
+\if :may_compress
+SELECT coalesce(jsonb_object_agg(hypertable_name, jsonb_build_object(
+    'Before', extract(epoch FROM now())::bigint - (config->>'compress_after')::bigint, 'Interval', integer_interval,
+    'Recompresses', coalesce((config->>'recompress')::bool, TRUE))), '{}') AS policies
+FROM timescaledb_information.jobs JOIN timescaledb_information.dimensions USING (hypertable_schema, hypertable_name)
+WHERE hypertable_schema = :'schema' AND proc_name = 'policy_compression' AND scheduled
+    AND config->>'compress_after' ~ '^\d+$' AND dimension_number = 1 AND column_name = 'clock' \gset
+\endif
 WITH tables AS (
     SELECT own.oid, relname, jsonb_agg(attname ORDER BY attnum) AS columns,
         CASE relkind WHEN 'p' THEN pg_get_partkeydef(own.oid) = 'RANGE (clock)' ELSE FALSE END AS is_partitioned,
@@ -26,6 +39,8 @@ WITH tables AS (
 )
 SELECT coalesce(jsonb_agg(jsonb_build_object(
     'Name', relname, 'Columns', columns, 'IsHypertable', is_hypertable,
+    'Compression', :'policies'::jsonb->relname
+        || jsonb_build_object('Ratio', coalesce(:'ratios'::jsonb->tables.oid::text, '1')),
     'Periods', CASE WHEN is_partitioned OR is_hypertable THEN (
         SELECT coalesce(jsonb_agg(DISTINCT jsonb_build_object('From', first::bigint, 'To', next::bigint)), '[]')
         FROM periods WHERE periods.oid = tables.oid) END) ORDER BY relname), '[]')

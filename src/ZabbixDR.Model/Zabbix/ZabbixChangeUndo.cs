@@ -21,7 +21,10 @@ public sealed record ZabbixChangeUndo
     /// <summary>The number of rows that the change had inserted, and that were removed.</summary>
     public required long Removed { get; init; }
 
-    /// <summary>The number of values and trends that the items had before the transaction; 0 if left out.</summary>
+    /// <summary>
+    /// The number of values and trends that the items had before the transaction; 0 if left out. For a deletion of
+    /// values it counts the deleted ones, and in a compressed chunk all values of their items.
+    /// </summary>
     public required long Values { get; init; }
 
     /// <summary>How many of them production lacked, and has again.</summary>

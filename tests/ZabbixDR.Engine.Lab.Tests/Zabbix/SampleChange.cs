@@ -84,15 +84,32 @@ internal sealed class SampleChange(PlainPostgres postgres, PostgresSettings live
         xid => new HostMistake(xid, null, [new HostName(name)], ""), new(new()) { RenamesNewHost = renames }));
 
     /// <summary>Merges values of history_uint from before the oldest transaction.</summary>
-    public async Task<ValueMerge.Result> MergeAsync(Func<ZabbixSchema, uint, ValueSelection> select)
+    public async Task<(long Found, long Added, IEnumerable<long> MissingItems)> MergeAsync(
+        Func<ZabbixSchema, uint, ValueSelection> select)
     {
         var (schema, (xid, copy, _)) = (await SchemaAsync(), _made[^1]);
         var table = ValueTables.Parse(await QueryAsync(ValueTables.Script(schema)))
             .Single(one => one.Name == "history_uint");
         var rows = await ReadAsync(copy, select(schema, xid).Scripts(schema, xid, [table.Name])[0]);
         using var transaction = new CopyTransaction(postgres.Node, live, TimeSpan.FromMinutes(2), null);
-        var merge = new ValueMerge(transaction, schema, table, new OwnerQuery(postgres.Node, live, schema));
-        return Assert.Single(await merge.RunAsync([(to, stop) => to.WriteAsync(rows, stop).AsTask()], default));
+        var items = new ExistingItems(new OwnerQuery(postgres.Node, live, schema).SelectAsync, schema);
+        var reader = new ValueReader(
+            (_, _, _) => Task.FromResult<ReadOnlyMemory<byte>>(rows), table, items.ContainsAsync);
+        var added = 0L;
+        var merge = new ValueMerge(transaction, schema, table)
+        {
+            AfterSlice = (_, _, count, _) => Task.FromResult(added += count),
+        };
+        await merge.RunAsync([reader], default);
+        return (reader.Rows, added, reader.MissingItems);
+    }
+
+    /// <summary>The warnings after a value of each item came back to history_uint, with an age of some days.</summary>
+    public async Task<string[]> WarnOfExpiryAsync(int days)
+    {
+        var (schema, expired) = (await SchemaAsync(), new ExpiredValues(new("history_uint", [], false, null)));
+        expired.Add([101, 102], (int)DateTimeOffset.UtcNow.AddDays(-days).ToUnixTimeSeconds());
+        return await expired.WarnAsync(new OwnerQuery(postgres.Node, live, schema).SelectAsync, schema, default);
     }
 
     private async Task<IReadOnlyList<UndoResult>> WriteAsync(Func<uint, IMistake> describe, UndoOptions options)

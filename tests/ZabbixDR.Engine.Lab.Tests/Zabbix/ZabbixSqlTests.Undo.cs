@@ -83,6 +83,43 @@ public sealed partial class ZabbixSqlTests
         Assert.Equal((2, 2), (result.Found, result.Added));
     }
 
+    [Theory]
+    [InlineData("7.0", "UPDATE config SET hk_history_global = 1, hk_history = '5d'")]
+    [InlineData(
+        "7.4",
+        "UPDATE settings SET value_int = 1 WHERE name = 'hk_history_global'; "
+            + "UPDATE settings SET value_str = '5d' WHERE name = 'hk_history'")]
+    public async Task Only_a_storage_period_that_is_still_too_short_gives_a_warning(string version, string shorten)
+    {
+        var change = await SampleChange.MakeAsync(
+            postgres, version, "UPDATE items SET history = CASE itemid WHEN 101 THEN '2w' ELSE '90d' END");
+        var (recent, old) = (await change.WarnOfExpiryAsync(days: 10), await change.WarnOfExpiryAsync(days: 20));
+        await change.QueryAsync(shorten);
+
+        Assert.Empty(recent);
+        Assert.Contains("it is 2w for item 101.", Assert.Single(old), StringComparison.Ordinal);
+        Assert.Contains(
+            "it is 5d for 2 items.", Assert.Single(await change.WarnOfExpiryAsync(days: 10)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Values_among_existing_ones_come_back_once_to_a_table_without_a_key()
+    {
+        var change = await SampleChange.MakeAsync(
+            postgres,
+            "7.0",
+            "DELETE FROM history_uint WHERE ns % 3 = 1 OR clock > 400000",
+            """
+            ALTER TABLE history_uint DROP CONSTRAINT history_uint_pkey;
+            INSERT INTO history_uint SELECT 101 + n % 2, n / 8 * 200, n, n FROM generate_series(1, 30000) n
+            """);
+
+        var result = await change.MergeAsync((_, _) => ValueSelection.Of([101, 102]));
+
+        Assert.Equal(30002, result.Found);
+        Assert.Equal(change.Before, await change.DumpAsync());
+    }
+
     [Fact]
     public async Task Values_wait_for_a_held_lock_and_none_is_lost_between_slices()
     {

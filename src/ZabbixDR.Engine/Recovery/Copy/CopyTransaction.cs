@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Threading.Channels;
 using ZabbixDR.Engine.Configuration.Tar;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.Copy;
@@ -22,10 +23,12 @@ internal sealed class CopyTransaction(
 {
     private const string Mark = "rows|";
     private const string Begin = "SET lc_messages = 'C';\nBEGIN;\n";
+    private static readonly string s_deliver = NodeScript.Read("deliver-messages.sh");
     private readonly Channel<long> _counts = Channel.CreateUnbounded<long>();
     private readonly List<string> _answers = [];
     private readonly CancellationTokenSource _stop = new();
     private NodePipe? _pipe;
+    private bool _hasMessages;
 
     /// <summary>The number of rows that the copy has sent.</summary>
     public long RowsRead { get; private set; }
@@ -44,7 +47,8 @@ internal sealed class CopyTransaction(
         using var stopping = cancellation.Register(_stop.Cancel);
         _pipe = new NodePipe(long.MaxValue, _stop);
         var psql = new Psql(server) { TimeLimit = timeLimit, Title = "the transaction that restores the rows" };
-        var loading = primary.RunAsync(psql.ToChanging() with { Input = _pipe }, TakeLine, _stop.Token);
+        var command = _hasMessages ? psql.Through(s_deliver) : psql.ToChanging();
+        var loading = primary.RunAsync(command with { Input = _pipe }, TakeLine, _stop.Token);
         var filling = FillAsync(fill, _stop.Token);
 
         // If one side fails, the other would wait for it.
@@ -60,6 +64,17 @@ internal sealed class CopyTransaction(
         return Psql.Warnings(await loading.ConfigureAwait(false));
     }
 
+    /// <summary>
+    /// The same for scripts that lock a table in use while they copy rows. A network that stalls must not keep that
+    /// lock held, so psql gets the text of each call only when all of it is on the node. The scripts contain their
+    /// rows: <c>CopyAsync</c> cannot be used.
+    /// </summary>
+    public Task RunInMessagesAsync(Func<CancellationToken, Task> fill, CancellationToken cancellation)
+    {
+        _hasMessages = true;
+        return RunAsync(fill, cancellation);
+    }
+
     /// <inheritdoc/>
     public void Dispose()
     {
@@ -69,20 +84,18 @@ internal sealed class CopyTransaction(
 
     /// <summary>Sends statements.</summary>
     public ValueTask SendAsync(string statements, CancellationToken cancellation) =>
-        _pipe!.WriteAsync(Encoding.UTF8.GetBytes(statements), cancellation);
+        SendAsync([Encoding.UTF8.GetBytes(statements)], cancellation);
 
     /// <summary>Sends statements, waits for their end, and returns the lines that they print.</summary>
-    public async Task<IReadOnlyList<string>> AskAsync(string statements, CancellationToken cancellation)
-    {
-        await SendAsync($"{statements}SELECT '{Mark[..^1]}', 0;\n", cancellation).ConfigureAwait(false);
-        await _counts.Reader.ReadAsync(cancellation).ConfigureAwait(false);
-        string[] lines = [.. _answers];
-        _answers.Clear();
-        return lines;
-    }
+    public Task<IReadOnlyList<string>> AskAsync(string statements, CancellationToken cancellation) =>
+        AskAsync([Encoding.UTF8.GetBytes(statements)], cancellation);
 
     /// <summary>Runs a script that prints lines of JSON.</summary>
-    public async Task<IReadOnlyList<T>> AskAsync<T>(string script, CancellationToken cancellation)
+    public Task<IReadOnlyList<T>> AskAsync<T>(string script, CancellationToken cancellation) =>
+        AskAsync<T>([Encoding.UTF8.GetBytes(script)], cancellation);
+
+    /// <summary>The same for a script in several parts.</summary>
+    public async Task<IReadOnlyList<T>> AskAsync<T>(ReadOnlyMemory<byte>[] script, CancellationToken cancellation)
     {
         var lines = await AskAsync(script, cancellation).ConfigureAwait(false);
         return [.. lines.Select(line => JsonSerializer.Deserialize<T>(SafeText.OfJson(line))!)];
@@ -113,6 +126,30 @@ internal sealed class CopyTransaction(
 
         RowsRead += rows.Rows;
         RowsWritten += written;
+    }
+
+    private async ValueTask SendAsync(ReadOnlyMemory<byte>[] parts, CancellationToken cancellation)
+    {
+        if (_hasMessages)
+        {
+            var length = Encoding.UTF8.GetBytes($"{parts.Sum(part => part.Length)}\n");
+            await _pipe!.WriteAsync(length, cancellation).ConfigureAwait(false);
+        }
+
+        foreach (var part in parts)
+        {
+            await _pipe!.WriteAsync(part, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<IReadOnlyList<string>> AskAsync(ReadOnlyMemory<byte>[] script, CancellationToken cancellation)
+    {
+        await SendAsync([.. script, Encoding.UTF8.GetBytes($"SELECT '{Mark[..^1]}', 0;\n")], cancellation)
+            .ConfigureAwait(false);
+        await _counts.Reader.ReadAsync(cancellation).ConfigureAwait(false);
+        string[] lines = [.. _answers];
+        _answers.Clear();
+        return lines;
     }
 
     private async Task FillAsync(Func<CancellationToken, Task> fill, CancellationToken cancellation)

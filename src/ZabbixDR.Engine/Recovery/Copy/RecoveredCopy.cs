@@ -12,10 +12,15 @@ namespace ZabbixDR.Engine.Recovery.Copy;
 internal sealed record RecoveredCopy(
     CopyPlan Plan, IReadOnlyList<CopyStop> Stops, DatabaseCopy Database, DateTimeOffset? ReachedTime)
 {
-    /// <summary>Reads one of several equal shares of a script's output. Each has whole lines.</summary>
-    public Task ReadAsync(
-        CopyStop stop, int script, (int Number, int Of) share, Stream destination, CancellationToken cancellation) =>
-        RunAsync($"split -n l/{share.Number}/{share.Of} -- \"$1\"", [stop.OutputOf(script)], destination, cancellation);
+    /// <summary>Reads some bytes of a script's output. At its end there are fewer, or none.</summary>
+    public async Task<ReadOnlyMemory<byte>> ReadAsync(
+        CopyStop stop, int script, long offset, int count, CancellationToken cancellation)
+    {
+        using var part = new MemoryStream();
+        var read = $"dd if=\"$1\" bs=1M iflag=skip_bytes,count_bytes skip={offset} count={count} status=none";
+        await RunAsync(read, [stop.OutputOf(script)], part, cancellation).ConfigureAwait(false);
+        return part.GetBuffer().AsMemory(0, (int)part.Length);
+    }
 
     /// <summary>Counts the lines and bytes of the output of some scripts.</summary>
     public async Task<IReadOnlyList<(long Rows, long Bytes)>> MeasureAsync(

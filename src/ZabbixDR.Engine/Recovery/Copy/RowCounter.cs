@@ -46,7 +46,7 @@ internal sealed class RowCounter(Stream inner, Action<long> onRows) : WriteOnlyS
     }
 
     /// <error>The node of the copy sent a line that is not a row. Nothing was changed.</error>
-    private static DrException RowsForged() => DrException.Of(
+    public static DrException RowsForged() => DrException.Of(
         DrErrorKind.InvalidData,
         null,
         "Copying rows",

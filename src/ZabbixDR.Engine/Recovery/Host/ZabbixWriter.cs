@@ -65,10 +65,13 @@ internal sealed record ZabbixWriter(
 
     /// <summary>Makes a transaction on the primary. A recovery run that begins during it is refused.</summary>
     public async Task<CopyTransaction> OpenAsync(
-        TimeSpan timeLimit, Operation operation, CancellationToken cancellation)
+        TimeSpan timeLimit, Operation operation, CancellationToken cancellation) =>
+        new(await ShareAsync(operation, cancellation).ConfigureAwait(false), Server, timeLimit, operation.Progress);
+
+    /// <summary>The primary's node for changes. A recovery run that begins during one of them is refused.</summary>
+    public async Task<IChangingNode> ShareAsync(Operation operation, CancellationToken cancellation)
     {
         var node = await Deployment.Nodes.ChangingAsync(Primary, operation.Permit, cancellation).ConfigureAwait(false);
-        var shared = await SharedNode.OfAsync(node, cancellation).ConfigureAwait(false);
-        return new CopyTransaction(shared, Server, timeLimit, operation.Progress);
+        return await SharedNode.OfAsync(node, cancellation).ConfigureAwait(false);
     }
 }

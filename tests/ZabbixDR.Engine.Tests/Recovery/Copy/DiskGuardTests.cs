@@ -1,7 +1,9 @@
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Recovery.Copy.Space;
+using ZabbixDR.Engine.Recovery.PointInTime.History;
 using ZabbixDR.Engine.Tests.PgBackRest;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Copy;
 
@@ -67,6 +69,41 @@ public sealed class DiskGuardTests
     [InlineData(500 * GiB, GiB)]
     public void The_reserve_follows_the_size_of_the_write(long bytes, long reserve) =>
         Assert.Equal(reserve, Assert.Single(DiskNeed.OfValues(bytes).On([Server("a", GiB)])).Reserve);
+
+    // Thirty days of 100 MiB each. Without a known ratio, and for a single chunk, compression is not counted on.
+    [Theory]
+    [InlineData(23, 1, 0.1, 700 + 230 + 100, 60)]
+    [InlineData(23, 7, 0.1, 900 + 210 + 700, 420)]
+    [InlineData(23, 1, 1, 3000, 0)]
+    [InlineData(0, 1, 0.1, 3000, 0)]
+    [InlineData(30, 30, 0.1, 3000, 0)]
+    public void Chunks_that_the_policy_compresses_need_their_full_size_only_one_at_a_time(
+        int before, int interval, double ratio, long data, long temporary)
+    {
+        const int Day = CompressionPolicy.Day;
+        var policy = new CompressionPolicy(before * Day, interval * Day, Recompresses: true, ratio);
+        var table = new ValueTable("history", [], IsHypertable: true, null) { Compression = policy };
+        HistoryOutput.MissingDay[] days =
+            [.. Enumerable.Range(0, 30).Select(day => new HistoryOutput.MissingDay("history", day, 100 * MiB))];
+
+        var need = HistorySpace.NeedOf([table, table with { Name = "history_uint" }], days);
+
+        Assert.Equal((data * MiB, temporary * MiB, 4500 * MiB), (need.Data, need.Temporary, need.Wal));
+    }
+
+    [Fact]
+    public async Task A_write_that_is_compressed_on_the_way_is_checked_to_its_end_and_asks_for_the_compressed_rest()
+    {
+        var free = 2 * GiB;
+        var guard = Guard(() => Server("a", free) with { WalGrowth = 0 });
+        await guard.RequireAsync(DiskNeed.OfValues(10 * GiB, 900 * MiB, 124 * MiB), default);
+        guard.Count(5 * GiB);
+        free = MiB;
+
+        var stop = await Assert.ThrowsAsync<DrException>(() => guard.BeforeSliceAsync(MiB, default));
+
+        Assert.Contains("(512 MiB for rows", stop.Message, StringComparison.Ordinal);
+    }
 
     [Theory]
     [InlineData(0, 0)]

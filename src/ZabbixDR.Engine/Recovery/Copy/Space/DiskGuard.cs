@@ -21,6 +21,7 @@ internal sealed class DiskGuard(
     private readonly ElapsedTimer _sinceCheck = new();
     private long? _firstBacklog;
     private long _whole, _written, _checkAt;
+    private double _share = 1;
 
     /// <summary>The line of a confirmation prompt. Only the source of the rows tells their size.</summary>
     public static QuestionPart NotCheckedYet(string rows) =>
@@ -40,17 +41,21 @@ internal sealed class DiskGuard(
         messages);
 
     /// <summary>What a write would ask of each file system now.</summary>
-    public async Task<IReadOnlyList<DiskDemand>> MeasureAsync(DiskNeed need, CancellationToken cancellation)
+    public async Task<IReadOnlyList<DiskDemand>> MeasureAsync(DiskNeed need, CancellationToken cancellation) =>
+        need.On(await ReadAsync(cancellation).ConfigureAwait(false));
+
+    /// <summary>Sets the write that the checks between slices are for.</summary>
+    public void Expect(DiskNeed need)
     {
-        _whole = need.Whole;
-        return need.On(await ReadAsync(cancellation).ConfigureAwait(false));
+        _whole = need.Uncompressed;
+        _share = need.Data < _whole ? (double)need.Data / _whole : 1;
     }
 
     /// <summary>Refuses values that do not fit, before the first of them is written.</summary>
     /// <exception cref="DrException"><c>DiskSpaceMissing</c>, and those of the primary's node.</exception>
     public async Task RequireAsync(DiskNeed need, CancellationToken cancellation)
     {
-        _whole = need.Whole;
+        Expect(need);
         if (need.Data > 0 && Lacking(await MeasureAsync(need, cancellation).ConfigureAwait(false)) is [_, ..] lacking)
         {
             throw DiskSpaceMissing(lacking);
@@ -83,11 +88,11 @@ internal sealed class DiskGuard(
     public async Task<long> CheckAsync(long slice, long rest, CancellationToken cancellation)
     {
         var disks = await ReadAfterArchiverAsync(cancellation).ConfigureAwait(false);
-        var whole = Math.Max(_whole, slice);
+        var whole = Math.Max((long)(_whole * _share), slice);
         var demands = (DiskNeed.OfValues(slice) with { Whole = whole }).On(disks);
         if (Lacking(demands) is [_, ..])
         {
-            var all = DiskNeed.OfValues(Math.Max(rest, slice)) with { Whole = whole };
+            var all = DiskNeed.OfValues(Math.Max((long)(rest * _share), slice)) with { Whole = whole };
             throw DiskSpaceMissing(Lacking(all.On(disks)));
         }
 

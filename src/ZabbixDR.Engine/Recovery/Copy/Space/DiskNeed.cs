@@ -21,8 +21,21 @@ internal sealed record DiskNeed(long Data, long Wal)
     /// <summary>The size of the whole write that this is a slice of. The reserve follows it.</summary>
     public long Whole { get; init; } = Data;
 
+    /// <summary>The size of the rows before any of them are compressed.</summary>
+    public long Uncompressed { get; init; } = Data;
+
     /// <summary>Values that are inserted in slices. Each row and each index entry has a WAL record.</summary>
     public static DiskNeed OfValues(long bytes) => new(bytes, bytes * 3 / 2) { IsSliced = true };
+
+    /// <summary>The same if complete chunks are compressed, unless that needs more space than it frees.</summary>
+    /// <param name="bytes">All values, uncompressed.</param>
+    /// <param name="kept">Their size at the end.</param>
+    /// <param name="waiting">The most bytes that wait for compression, which sorts them without their indexes.</param>
+    public static DiskNeed OfValues(long bytes, long kept, long waiting)
+    {
+        var (plain, data, sort) = (OfValues(bytes), kept + waiting, waiting * 6 / 10);
+        return data + sort < bytes ? plain with { Data = data, Whole = data, Temporary = sort } : plain;
+    }
 
     /// <summary>What the write asks of each file system whose free space is known.</summary>
     /// <param name="servers">The primary, and then the standbys.</param>

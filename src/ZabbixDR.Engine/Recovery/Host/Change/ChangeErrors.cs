@@ -40,8 +40,8 @@ internal static class ChangeErrors
             null,
             "Restoring the deleted rows",
             NameList.Of(
-                transactions.Select(one => $"transaction {one.Xid} deleted {one.Deleted} rows, and the copy shows "
-                    + $"{one.Found} of them as values"),
+                transactions.Select(one => $"transaction {one.Xid} deleted {one.Deleted} rows, but only "
+                    + $"{one.Found} were found in the tables of history and trends"),
                 most: 5),
             "For history and trends, repeat the command with -ValuesOnly, and name the items with -ItemId. For the "
                 + "rows of another table, use Restore-PgTable with -NewName.");

@@ -134,7 +134,7 @@ public static class UndoChange
             Parts =
             [
                 new("Does", [.. actions]) { Lines = 7 },
-                new("Beware", [.. access, .. UndoWarnings.OfStoragePeriod(parts), .. UndoWarnings.OfChunks(parts)]),
+                new("Beware", [.. access, .. UndoWarnings.OfStoragePeriod(parts)]),
                 .. copy,
                 .. essentials,
             ],

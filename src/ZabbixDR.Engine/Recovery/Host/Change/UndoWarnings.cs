@@ -15,13 +15,9 @@ internal static class UndoWarnings
             yield return HostErrors.DiscoveryDeletesAgain;
         }
 
-        var setsPeriodBack = changes.Exists(change => change.ChangesStoragePeriod)
-            || parts.Any(part => part.Mistake is ZabbixChange { ChangesPeriodOfItems: true });
-        var hasHousekeeper = parts.Any(part => part.IsOfHousekeeper);
-        if (keepsPeriod || (hasHousekeeper && !setsPeriodBack))
+        if (keepsPeriod)
         {
-            yield return "The housekeeper deletes the restored values again if they are older than the storage period "
-                + "of their items. If that period was shortened by mistake, undo that change too.";
+            yield return HousekeeperDeletesAgain("");
         }
 
         var scans = parts.Where(part => part.Values?.DeletedRows is not null).ToList();
@@ -32,15 +28,27 @@ internal static class UndoWarnings
         }
     }
 
-    /// <summary>The line of the question for a storage period that is set back without the deletions.</summary>
-    public static IEnumerable<string> OfStoragePeriod(IReadOnlyList<UndoPart> parts) =>
-        parts.Any(part => part.Mistake is ZabbixChange { ChangesStoragePeriod: true })
-        && !parts.Any(part => part.IsOfHousekeeper)
-            ? ["if the housekeeper has run since, pipe in its transactions too, or values may stay deleted"]
-            : [];
+    /// <param name="periods">Sentences that name the storage periods, each with a space after it.</param>
+    public static string HousekeeperDeletesAgain(string periods) =>
+        "The housekeeper deletes the restored values again if they are older than the storage period of their items. "
+        + $"{periods}If that period was shortened by mistake, undo that change too.";
 
-    public static IEnumerable<string> OfChunks(IReadOnlyList<UndoPart> parts) =>
-        parts.Any(part => part.Values?.IsOfDrop is true)
-            ? ["dropped chunks come back uncompressed, and take much more disk space than before"]
-            : [];
+    /// <summary>Whether deletions of the housekeeper are undone without a change of a storage period.</summary>
+    public static bool LeavesPeriod(IReadOnlyList<UndoPart> parts) => parts.Any(part => part.IsOfHousekeeper)
+        && !parts.Any(part => part.Mistake is ZabbixChange change
+            && (change.ChangesPeriodOfItems || (part.HasConfiguration && change.ChangesStoragePeriod)));
+
+    /// <summary>The line of the question for a storage period without the deletions, or for the reverse.</summary>
+    public static IEnumerable<string> OfStoragePeriod(IReadOnlyList<UndoPart> parts)
+    {
+        if (LeavesPeriod(parts))
+        {
+            yield return "the housekeeper deletes values again that are older than their storage period";
+        }
+        else if (parts.Any(part => part.Mistake is ZabbixChange { ChangesStoragePeriod: true })
+            && !parts.Any(part => part.IsOfHousekeeper))
+        {
+            yield return "if the housekeeper has run since, pipe in its transactions too, or values may stay deleted";
+        }
+    }
 }

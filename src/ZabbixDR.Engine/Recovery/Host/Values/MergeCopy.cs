@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Copy.Space;
 using ZabbixDR.Engine.Zabbix;
@@ -5,116 +6,179 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Recovery.Host.Values;
 
 /// <summary>Adds the values of one copy to production, if the missing ones fit on its disks.</summary>
-internal sealed class MergeCopy(UndoSource source, RecoveredCopy copy, Operation operation)
+/// <param name="source">The backups and production.</param>
+/// <param name="primary">The primary's node, for changes.</param>
+/// <param name="copy">The copy.</param>
+/// <param name="operation">Receives the progress and warnings.</param>
+internal sealed class MergeCopy(UndoSource source, IChangingNode primary, RecoveredCopy copy, Operation operation)
 {
-    private const long SmallestBatch = 256 << 10, LargestBatch = 256 << 20;
+    private const long SmallestText = 64 << 10;
+
+    private readonly ExistingItems _items = new(source.Writer.SelectAsync, source.Writer.Schema);
+    private long _sliceText = ValueMerge.LargestText;
+
+    /// <summary>Whether to warn of restored values that the housekeeper will delete again.</summary>
+    public bool ChecksPeriods { get; init; }
 
     private ZabbixWriter Writer => source.Writer;
 
     /// <exception cref="DrException">Those of <see cref="DiskGuard"/> and <see cref="CopyTransaction"/>.</exception>
     public async Task RunAsync(IReadOnlyList<Output> outputs, CancellationToken cancellation)
     {
-        var sizes = await copy.MeasureAsync(outputs.Select(one => (one.Stop, one.Script)), cancellation)
-            .ConfigureAwait(false);
-        var batches = outputs
-            .Zip(sizes, (one, size) => new Batch(one, size.Rows, (size.Rows * DiskNeed.RowOverhead) + size.Bytes))
-            .ToList();
         foreach (var output in outputs)
         {
             output.Part.Source ??= copy.Plan;
         }
 
-        if (batches.RemoveAll(one => one.Rows == 0) == outputs.Count)
+        // The first line of an output is no value.
+        var sizes = await copy.MeasureAsync(outputs.Select(one => (one.Stop, one.Script)), cancellation)
+            .ConfigureAwait(false);
+        var tables = outputs.Where((_, index) => sizes[index].Rows > 1).GroupBy(one => one.Table).ToList();
+        if (tables.Count == 0)
         {
             return;
         }
 
-        var tables = batches.Select(one => $"{Writer.Schema.Quoted}.{one.Output.Table.Name}").Distinct().ToList();
-        var guard = DiskGuard.For(Writer.Deployment, Writer.Primary, tables, [], operation.Messages);
-        batches = await FitAsync(batches, guard, cancellation).ConfigureAwait(false);
-        foreach (var table in batches.GroupBy(one => one.Output.Table.Name))
+        var names = tables.Select(table => $"{Writer.Schema.Quoted}.{table.Key.Name}");
+        var guard = DiskGuard.For(Writer.Deployment, Writer.Primary, names, [], operation.Messages);
+        var all = DiskNeed.OfValues(sizes.Sum(size => ((size.Rows - 1) * DiskNeed.RowOverhead) + size.Bytes));
+        await FitAsync(all, tables, guard, cancellation).ConfigureAwait(false);
+        var compression = new ChunkCompression(primary, Writer.Server, Writer.Schema, guard, operation.Messages);
+        foreach (var table in tables)
         {
-            var results = await MergeAsync([.. table], guard, cancellation).ConfigureAwait(false);
-            operation.Warn(results.Select(result => result.Warning).OfType<string>().Distinct());
-            if (results.SelectMany(one => one.MissingItems).Distinct().Select(id => $"{id}").ToList() is [_, ..] items)
-            {
-                operation.Warn($"Values of {table.Key} were left out, because Zabbix has no items with these ids: "
-                    + $"{HostMistake.List(items)}. Undo their deletion first.");
-            }
+            await AddAsync(table, guard, compression, cancellation).ConfigureAwait(false);
         }
     }
 
-    // Usually all rows fit, even beside their temporary table. Otherwise only the missing ones may decide, and counting
-    // them takes a pass of its own. The rows then arrive in batches, which keep the temporary table small.
-    private async Task<List<Batch>> FitAsync(List<Batch> whole, DiskGuard guard, CancellationToken cancellation)
+    // Usually all rows fit. Otherwise only the missing ones may decide, and counting them takes a pass of its own.
+    private async Task FitAsync(
+        DiskNeed all, List<IGrouping<ValueTable, Output>> tables, DiskGuard guard, CancellationToken cancellation)
     {
-        var demands = await guard.MeasureAsync(NeedOf(whole.Sum(one => one.Bytes), whole), cancellation)
-            .ConfigureAwait(false);
+        var demands = await guard.MeasureAsync(WithSlice(all), cancellation).ConfigureAwait(false);
         if (DiskGuard.Lacking(demands) is [])
         {
-            return whole;
+            guard.Expect(all);
+            return;
         }
 
-        var size = Math.Clamp(demands.Min(one => one.Free) / 16, SmallestBatch, LargestBatch);
-        var batches = whole.SelectMany(one => one.Split((int)((one.Bytes / size) + 1))).ToList();
-        var missing = 0L;
-        foreach (var table in batches.GroupBy(one => one.Output.Table.Name))
+        _sliceText = Math.Clamp(demands.Min(one => one.Free) / 64, SmallestText, ValueMerge.LargestText);
+        var (bytes, kept, waiting) = (0L, 0L, 0L);
+        foreach (var table in tables)
         {
-            var results = await MergeAsync([.. table], guard: null, cancellation).ConfigureAwait(false);
-
-            // Transactions that read the same items find the same values missing, so only the largest share counts.
-            missing += table.Zip(results, (batch, result) => (batch.Output.Part, Bytes: batch.BytesOf(result.Added)))
-                .GroupBy(one => one.Part.Values?.Items ?? (object)one.Part)
-                .Sum(same => same.GroupBy(one => one.Part).Max(part => part.Sum(one => one.Bytes)));
+            var (days, policy) = await CountAsync(table, cancellation).ConfigureAwait(false);
+            var missing = days.Sum(day => day.Bytes);
+            var estimate = policy?.Estimate(days) ?? (missing, 0);
+            (bytes, kept, waiting) = (bytes + missing, kept + estimate.Kept, Math.Max(waiting, estimate.Waiting));
         }
 
-        await guard.RequireAsync(NeedOf(missing, batches), cancellation).ConfigureAwait(false);
-        return batches;
+        await guard.RequireAsync(WithSlice(DiskNeed.OfValues(bytes, kept, waiting)), cancellation)
+            .ConfigureAwait(false);
     }
 
-    // The temporary table has an index too, whose sort may use files.
-    private static DiskNeed NeedOf(long bytes, List<Batch> batches) =>
-        DiskNeed.OfValues(bytes) with { Temporary = batches.Max(one => one.Bytes) * 3 / 2 };
+    // A slice that must be compared goes through a temporary table.
+    private DiskNeed WithSlice(DiskNeed need) =>
+        need with { Temporary = Math.Max(need.Temporary, Math.Min(need.Data, 3 * _sliceText)) };
+
+    // Returns the missing bytes of each day.
+    private async Task<(List<(int Day, long Bytes)> Days, CompressionPolicy? Policy)> CountAsync(
+        IGrouping<ValueTable, Output> table, CancellationToken cancellation)
+    {
+        var (missing, policy) = (new Dictionary<(UndoPart Part, int Day), long>(), table.Key.Compression);
+        await MergeAsync(table, guard: null, Count, cancellation).ConfigureAwait(false);
+
+        // Transactions that read the same items find the same values missing, so only the largest share counts.
+        var days = missing.GroupBy(one => one.Key.Part).GroupBy(part => part.Key.Values?.Items ?? (object)part.Key)
+            .SelectMany(same => same.MaxBy(part => part.Sum(one => one.Value))!)
+            .Select(one => (one.Key.Day, one.Value));
+        return ([.. days], policy);
+
+        Task Count(Reading reading, ValueSlice slice, long added, CancellationToken stop)
+        {
+            var key = (reading.Output.Part, slice.Last.Day);
+            missing[key] = missing.GetValueOrDefault(key) + slice.BytesOf(added);
+            policy = reading.WithRatio(policy);
+            return Task.CompletedTask;
+        }
+    }
+
+    private async Task AddAsync(
+        IGrouping<ValueTable, Output> table, DiskGuard guard, ChunkCompression compression,
+        CancellationToken cancellation)
+    {
+        var expired = new ExpiredValues(table.Key);
+        var readings = await MergeAsync(table, guard, CommittedAsync, cancellation).ConfigureAwait(false);
+        operation.Warn(await expired.WarnAsync(Writer.SelectAsync, Writer.Schema, cancellation).ConfigureAwait(false));
+        readings.ForEach(reading => reading.CountFound());
+        operation.Warn(readings.Select(one => one.Reader.Warning).OfType<string>().Distinct());
+        if (readings.SelectMany(one => one.Reader.MissingItems).Distinct().Select(id => $"{id}").ToList()
+            is [_, ..] items)
+        {
+            operation.Warn($"Values of {table.Key.Name} were left out, because Zabbix has no items with these ids: "
+                + $"{HostMistake.List(items)}. Undo their deletion first.");
+        }
+
+        Task CommittedAsync(Reading reading, ValueSlice slice, long added, CancellationToken stop)
+        {
+            reading.CountFound();
+            reading.Output.Part.ValuesAdded += added;
+            guard.Count(slice.BytesOf(added));
+            expired.Add(ChecksPeriods && added > 0 ? slice.Items : [], slice.Latest);
+            var (first, last) = reading.Times;
+            reading.Times = (Math.Min(first, slice.Earliest), Math.Max(last, slice.Latest));
+            if (slice.NextDay == slice.Last.Day || table.Key.Compression is not { } policy)
+            {
+                return Task.CompletedTask;
+            }
+
+            var next = slice.NextDay > slice.Last.Day ? (long)slice.NextDay * CompressionPolicy.Day : (long?)null;
+            var known = table.Key with { Compression = reading.WithRatio(policy) };
+            return compression.RunAsync(known, reading.Times, next, stop);
+        }
+    }
 
     // Without a guard, the missing values are only counted.
-    private async Task<IReadOnlyList<ValueMerge.Result>> MergeAsync(
-        List<Batch> batches, DiskGuard? guard, CancellationToken cancellation)
+    private async Task<List<Reading>> MergeAsync(
+        IGrouping<ValueTable, Output> table, DiskGuard? guard,
+        Func<Reading, ValueSlice, long, CancellationToken, Task> afterSlice, CancellationToken cancellation)
     {
-        using var transaction = await Writer.OpenAsync(source.Options.Copy.TimeLimit, operation, cancellation)
-            .ConfigureAwait(false);
-        var owner = new OwnerQuery(Writer.Primary, Writer.Server, Writer.Schema);
-        var merge = new ValueMerge(transaction, Writer.Schema, batches[0].Output.Table, owner)
+        var readings = table.Select(one => new Reading(one, new ValueReader(
+            (offset, count, stop) => copy.ReadAsync(one.Stop, one.Script, offset, count, stop),
+            one.Table,
+            _items.ContainsAsync))).ToDictionary(one => one.Reader);
+        using var transaction = new CopyTransaction(primary, Writer.Server, source.Options.Copy.TimeLimit, null);
+        var merge = new ValueMerge(transaction, Writer.Schema, table.Key)
         {
             Operation = operation,
             OnlyCounts = guard is null,
-            BeforeSlice = guard is null
-                ? null
-                : (index, rows, stop) => guard.BeforeSliceAsync(batches[index].BytesOf(rows), stop),
-            OnCommitted = guard is null ? null : Count,
+            SliceText = _sliceText,
+            BeforeSlice = guard is null ? null : (one, stop) => guard.BeforeSliceAsync(one.BytesOf(one.Rows), stop),
+            AfterSlice = (reader, slice, added, stop) => afterSlice(readings[reader], slice, added, stop),
         };
-        var sources = batches.Select(Func<Stream, CancellationToken, Task> (one) =>
-            (rows, stop) => copy.ReadAsync(one.Output.Stop, one.Output.Script, one.Share, rows, stop));
-        return await merge.RunAsync(sources, cancellation).ConfigureAwait(false);
-
-        void Count(int index, long found, long added)
-        {
-            batches[index].Output.Part.ValuesFound += found;
-            batches[index].Output.Part.ValuesAdded += added;
-            guard!.Count(batches[index].BytesOf(added));
-        }
+        await merge.RunAsync(readings.Keys, cancellation).ConfigureAwait(false);
+        return [.. readings.Values];
     }
 
     /// <summary>The rows of one table that a script of the copy has printed for one transaction.</summary>
     internal sealed record Output(UndoPart Part, CopyStop Stop, int Script, ValueTable Table);
 
-    // The rows that are in the temporary table together, with their estimated size in production.
-    private sealed record Batch(Output Output, long Rows, long Bytes)
+    private sealed class Reading(Output output, ValueReader reader)
     {
-        public (int Number, int Of) Share { get; private init; } = (1, 1);
+        private long _counted;
 
-        public long BytesOf(long rows) => (long)((double)Bytes / Rows * rows);
+        public Output Output => output;
 
-        public IEnumerable<Batch> Split(int count) => Enumerable.Range(1, count).Select(
-            number => new Batch(Output, Math.Max(Rows / count, 1), Bytes / count) { Share = (number, count) });
+        public ValueReader Reader => reader;
+
+        public (long First, long Last) Times { get; set; } = (long.MaxValue, long.MinValue);
+
+        // Production knows no ratio if it has lost all compressed chunks.
+        public CompressionPolicy? WithRatio(CompressionPolicy? policy) =>
+            policy is null ? null : policy with { Ratio = Math.Min(policy.Ratio, reader.Ratio ?? 1) };
+
+        public void CountFound()
+        {
+            output.Part.ValuesFound += reader.Rows - _counted;
+            _counted = reader.Rows;
+        }
     }
 }

@@ -107,11 +107,16 @@ internal sealed class RestoreValues(UndoSource source, IReadOnlyList<UndoPart> p
         var makesChunks = parts.Any(part => part.Values?.MakesChunks is true);
         var outputs =
             from table in tables
+            let target = table.IsHypertable && makesChunks ? table with { Periods = null } : table
             from one in readings
             where copy.Stops.Contains(one.Stop) && one.Tables.Contains(table.Name)
-            let target = table.IsHypertable && makesChunks ? table with { Periods = null } : table
             select new MergeCopy.Output(one.Part, one.Stop, one.Offset + one.Tables.IndexOf(table.Name), target);
-        await new MergeCopy(source, copy, operation).RunAsync([.. outputs], cancellation).ConfigureAwait(false);
+        var primary = await Writer.ShareAsync(operation, cancellation).ConfigureAwait(false);
+        var merge = new MergeCopy(source, primary, copy, operation)
+        {
+            ChecksPeriods = UndoWarnings.LeavesPeriod(parts),
+        };
+        await merge.RunAsync([.. outputs], cancellation).ConfigureAwait(false);
     }
 
     // A script takes the number of values for a sign that they are there, whether or not a copy was needed.

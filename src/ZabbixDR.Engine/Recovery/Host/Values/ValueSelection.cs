@@ -7,7 +7,8 @@ namespace ZabbixDR.Engine.Recovery.Host.Values;
 /// <param name="Choice">A script that sets psql's variable <c>items</c> for read-values.sql.</param>
 internal sealed record ValueSelection(string Choice)
 {
-    private static readonly string s_read = EmbeddedText.Read("read-values.sql");
+    private static readonly string s_read =
+        EmbeddedText.Read("read-values.sql").Replace("@ratios@", ValueTables.RatioScript, StringComparison.Ordinal);
 
     /// <summary>The ids of the items whose values are all read, with commas; null for another selection.</summary>
     public string? Items { get; private init; }

@@ -1,14 +1,12 @@
--- Makes the temporary table "came" for values of the copy, and "slice" for those that are merged next. @table@ is their
--- table. Nothing of Zabbix stays locked while they arrive.
+-- Makes the temporary table "slice" for values of the copy that must be compared. @table@ is their table.
 -- The context of an error would quote a statement with hundreds of item ids.
 \set SHOW_CONTEXT never
 SET session_replication_role = replica;
 SET jit = off;
 SET work_mem = '64MB';
 SET lock_timeout = 0;
-CREATE TEMP TABLE came (LIKE :"schema".@table@);
-CREATE TEMP TABLE slice (LIKE came);
-SELECT '["pg_temp.came"]' AS tables \gset
+CREATE TEMP TABLE slice (LIKE :"schema".@table@);
+SELECT '["pg_temp.slice"]' AS tables \gset
 @refuse-functions@
 
 -- An insert into a compressed chunk decompresses the rows around it. By default, it fails after 100,000.

@@ -60,8 +60,11 @@ internal sealed class CarryHistory(
         var leftover = scripts;
         try
         {
-            var tables = await SendScriptsAsync(node, server, scripts, cancellation).ConfigureAwait(false);
-            var guard = DiskGuard.For(deployment, primary, tables, [], messages);
+            var (schema, tables) = await SendScriptsAsync(node, server, scripts, cancellation).ConfigureAwait(false);
+            var names = tables.Select(table => $"{schema.Quoted}.{table.Name}");
+            var guard = DiskGuard.For(deployment, primary, names, [], messages);
+            var compression = new ChunkCompression(node, Postgres, schema, guard, messages);
+            var disks = new HistorySpace(tables, source.After.ToUnixTimeSeconds(), guard, compression);
             leftover = server.Folder;
             var (output, restarted) = await FollowAsync(
                 node, HistoryScript.Command(server, scripts), AnswerAsync, messages, cancellation)
@@ -72,6 +75,7 @@ internal sealed class CarryHistory(
                 throw HistoryErrors.HistoryCarriedByAnother(source);
             }
 
+            await disks.FinishAsync(cancellation).ConfigureAwait(false);
             return new ZabbixHistoryRestore
             {
                 Node = source.Node,
@@ -88,7 +92,7 @@ internal sealed class CarryHistory(
 
             async Task AnswerAsync(HistoryOutput.Space space)
             {
-                var allowed = await CheckAsync(guard, space, cancellation).ConfigureAwait(false);
+                var allowed = await disks.CheckAsync(space, cancellation).ConfigureAwait(false);
                 var link = new ChangingCommand("ln", "-s", $"{allowed}", $"{scripts}/answer") { User = Postgres.User };
                 await node.RunAsync(link, cancellation).ConfigureAwait(false);
             }
@@ -112,8 +116,7 @@ internal sealed class CarryHistory(
         };
     }
 
-    // Returns the quoted names of the tables of values.
-    private async Task<string[]> SendScriptsAsync(
+    private async Task<(ZabbixSchema Schema, IReadOnlyList<ValueTable> Tables)> SendScriptsAsync(
         IChangingNode node, StandaloneServer server, string scripts, CancellationToken cancellation)
     {
         var schema = await ZabbixSchema.RequireAsync(node, Postgres, cancellation).ConfigureAwait(false);
@@ -127,27 +130,7 @@ internal sealed class CarryHistory(
         };
         await server.MakeFolderAsync(node, cancellation).ConfigureAwait(false);
         await node.RunAsync(unpack, cancellation).ConfigureAwait(false);
-        return [.. tables.Select(table => $"{schema.Quoted}.{table.Name}")];
-    }
-
-    // Returns the bytes that the script may write before it asks again.
-    private static async Task<long> CheckAsync(
-        DiskGuard guard, HistoryOutput.Space space, CancellationToken cancellation)
-    {
-        try
-        {
-            if (space.Slice is { } slice)
-            {
-                return await guard.CheckAsync(slice, space.Rest, cancellation).ConfigureAwait(false);
-            }
-
-            await guard.RequireAsync(DiskNeed.OfValues(space.Rest), cancellation).ConfigureAwait(false);
-            return 0;
-        }
-        catch (DrException failure)
-        {
-            throw failure.With($"Values and trends that this command has committed: {space.Written}.");
-        }
+        return (schema, tables);
     }
 
     private async Task<(HistoryOutput Output, string? Restarted)> FollowAsync(

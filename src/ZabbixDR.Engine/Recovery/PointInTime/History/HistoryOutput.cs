@@ -81,7 +81,16 @@ internal sealed class HistoryOutput(
     private void Warn(string text) => messages?.Report(new OperationMessage(IsWarning: true, text));
 
     /// <summary>The bytes of the next slice (null before the first) and of the rest, and the rows so far.</summary>
-    internal sealed record Space(long Rest, long? Slice = null, long Written = 0);
+    internal sealed record Space(long Rest, long? Slice = null, long Written = 0)
+    {
+        /// <summary>Before the first slice: the rest by table and day.</summary>
+        public IReadOnlyList<MissingDay> Days { get; init; } = [];
+
+        /// <summary>Before a slice of history: its earliest time. No earlier values follow.</summary>
+        public long? Next { get; init; }
+    }
+
+    internal sealed record MissingDay(string Table, int Day, long Bytes);
 
     /// <summary>What the script has counted, and whether a Zabbix server goes on without the values.</summary>
     internal sealed record Counts(long Items, long Values, long Trends, bool NeedsRestart);

@@ -51,7 +51,8 @@ FROM periods WHERE NOT is_trend ORDER BY first, name \g turns.sql
 SELECT coalesce(sum(bytes), 0) AS rest, 0 AS allowed, now() AS checked FROM pieces \gset
 SELECT :rest > 0 AS is_missing \gset
 \if :is_missing
-    SELECT 'space|' || json_build_object('Rest', :rest);
+    SELECT 'space|' || jsonb_build_object('Rest', :rest, 'Days', jsonb_agg(days))
+    FROM (SELECT name AS table, hour / 86400 AS day, sum(bytes) AS bytes FROM pieces GROUP BY 1, 2) days;
     \set allowed `sh await-answer`
 \endif
 \i add-partitions.sql
@@ -71,6 +72,7 @@ SELECT format('\set slice %s \set done %s \i carry-slice.sql',
     number, round((sum(rows) OVER (ORDER BY number) - rows) / sum(rows) OVER (), 4))
 FROM slices ORDER BY number \g turns.sql
 \i turns.sql
+\set hour NULL
 \i carry-log-positions.sql
 SELECT format('\set name %s \set first %s \set next %s \i carry-trends.sql', name, first, next)
 FROM periods WHERE is_trend ORDER BY first, name \g turns.sql

@@ -1,7 +1,7 @@
 -- Carries one slice in one transaction. Where no value can be there already, the rows go straight into their table.
 -- The others are compared one by one, so the table needs no primary key.
 -- Variables of psql: slice, its number; done, the part of all values that the earlier slices have.
-SELECT name, name AS guarded, hour AS first, hour + 3600::bigint AS next, is_free, bytes
+SELECT name, name AS guarded, hour, hour AS first, hour + 3600::bigint AS next, is_free, bytes
 FROM slices WHERE number = :slice \gset
 SELECT format('progress|%s|Carrying %s of %sZ, %s values so far',
     :done, :'name', to_timestamp(:first)::timestamp, (SELECT coalesce(sum(rows), 0) FROM written));

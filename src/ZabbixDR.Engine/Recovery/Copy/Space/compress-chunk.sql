@@ -1,0 +1,16 @@
+-- Compresses a chunk as its owner, as the policy does. A superuser would have to lock the hypertable meanwhile.
+-- Variable of psql: chunk, its OID.
+
+-- The chunk is truncated at the end. Its readers queue behind the wait for that lock.
+SET lock_timeout = '10s';
+\set SHOW_CONTEXT never
+BEGIN;
+SELECT relowner::regrole AS owner, 'pg_catalog' AS path,
+    format('SELECT %s.compress_chunk(%L::regclass, true)', extnamespace::regnamespace, :chunk) AS statement
+FROM pg_class, pg_extension WHERE pg_class.oid = :chunk AND extname = 'timescaledb' \gset
+@restricted-call@
+COMMIT;
+
+-- If the chunk had compressed rows already, the new ones are only deleted from it, which frees no space.
+SELECT format('VACUUM %s', oid::regclass), format('REINDEX TABLE %s', oid::regclass)
+FROM pg_class WHERE oid = :chunk AND pg_relation_size(oid) > 0 \gexec
