@@ -83,23 +83,21 @@ public sealed partial class ZabbixSqlTests
         Assert.Equal((2, 2), (result.Found, result.Added));
     }
 
+    // The sample overrides the periods of its items, with Zabbix's default of 31 days.
     [Theory]
-    [InlineData("7.0", "UPDATE config SET hk_history_global = 1, hk_history = '5d'")]
-    [InlineData(
-        "7.4",
-        "UPDATE settings SET value_int = 1 WHERE name = 'hk_history_global'; "
-            + "UPDATE settings SET value_str = '5d' WHERE name = 'hk_history'")]
-    public async Task Only_a_storage_period_that_is_still_too_short_gives_a_warning(string version, string shorten)
+    [InlineData("7.0", "UPDATE config SET hk_history_global = 0")]
+    [InlineData("7.4", "UPDATE settings SET value_int = 0 WHERE name = 'hk_history_global'")]
+    public async Task Only_a_storage_period_that_is_still_too_short_gives_a_warning(string version, string endOverride)
     {
         var change = await SampleChange.MakeAsync(
             postgres, version, "UPDATE items SET history = CASE itemid WHEN 101 THEN '2w' ELSE '90d' END");
-        var (recent, old) = (await change.WarnOfExpiryAsync(days: 10), await change.WarnOfExpiryAsync(days: 20));
-        await change.QueryAsync(shorten);
+        var (recent, old) = (await change.WarnOfExpiryAsync(days: 20), await change.WarnOfExpiryAsync(days: 40));
+        await change.QueryAsync(endOverride);
+        var own = await change.WarnOfExpiryAsync(days: 20);
 
         Assert.Empty(recent);
-        Assert.Contains("it is 2w for item 101.", Assert.Single(old), StringComparison.Ordinal);
-        Assert.Contains(
-            "it is 5d for 2 items.", Assert.Single(await change.WarnOfExpiryAsync(days: 10)), StringComparison.Ordinal);
+        Assert.Contains("it is 31d for 2 items.", Assert.Single(old), StringComparison.Ordinal);
+        Assert.Contains("it is 2w for item 101.", Assert.Single(own), StringComparison.Ordinal);
     }
 
     [Fact]
