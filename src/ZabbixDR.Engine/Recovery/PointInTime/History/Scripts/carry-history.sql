@@ -51,7 +51,7 @@ FROM periods WHERE NOT is_trend ORDER BY first, name \g turns.sql
 SELECT coalesce(sum(bytes), 0) AS rest, 0 AS allowed, now() AS checked FROM pieces \gset
 SELECT :rest > 0 AS is_missing \gset
 \if :is_missing
-    SELECT 'space|' || jsonb_build_object('Rest', :rest, 'Days', jsonb_agg(days))
+    SELECT 'space|' || json_build_object('Rest', :rest, 'Days', jsonb_agg(days))
     FROM (SELECT name AS table, hour / 86400 AS day, sum(bytes) AS bytes FROM pieces GROUP BY 1, 2) days;
     \set allowed `sh await-answer`
 \endif

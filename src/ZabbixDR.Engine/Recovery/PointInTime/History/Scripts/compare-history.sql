@@ -8,8 +8,10 @@ CREATE TEMP TABLE kept_hours (
 SELECT 'itemid, clock / 3600 * 3600 AS hour, min(clock) AS first, max(clock) AS last, count(*) AS rows, '
     'sum(clock::bigint + ns) AS sum' AS summary \gset
 
--- The size of a number is known, so the index alone answers for the large tables.
-SELECT CASE WHEN :'name' IN ('history', 'history_uint') THEN '8' ELSE 'avg(pg_column_size(value))::int' END AS width
+-- The size of a number is known, so the index alone answers for the large tables. TimescaleDB 2.29 fails at
+-- pg_column_size in an aggregate over compressed chunks.
+SELECT CASE WHEN :'name' IN ('history', 'history_uint') THEN '8' ELSE format(
+    'avg(octet_length(value::%s))::int', CASE :'name' WHEN 'history_bin' THEN 'bytea' ELSE 'text' END) END AS width
 \gset
 SELECT format('COPY (SELECT %s, count(*) FILTER (WHERE clock >= %s), %s FROM %I.%I WHERE %s GROUP BY 1, 2) TO STDOUT',
     :'summary', :target, :'width', :'kept_schema', :'name',
