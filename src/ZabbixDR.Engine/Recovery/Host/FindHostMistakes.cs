@@ -82,8 +82,7 @@ internal sealed class FindHostMistakes(
             var missing = RequireFree(
                 hosts, matches.Where(entry => entry.Xid == last.Xid && IsSameRequest(entry, last)));
             var transaction = await wal.TransactionOfAsync(last, cancellation).ConfigureAwait(false)
-                ?? await wal.FindDeletionAsync(last.Time, cancellation).ConfigureAwait(false)
-                ?? throw HostErrors.DeletionUnplaced(primary, last.Name, last.Time);
+                ?? await FindInWalAsync(last, cancellation).ConfigureAwait(false);
             found.Add((transaction, last.Time, name, missing));
             _namesakes.AddRange(
                 from entry in Enumerable.Reverse(matches).DistinctBy(one => one.ResourceId)
@@ -204,6 +203,14 @@ internal sealed class FindHostMistakes(
     // A compressed entry has no transaction.
     private static bool IsSameRequest(ZabbixAuditEntry one, ZabbixAuditEntry other) =>
         one.Xid is not null || one.RecordSet == other.RecordSet;
+
+    private async Task<uint> FindInWalAsync(ZabbixAuditEntry deletion, CancellationToken cancellation)
+    {
+        var found = await wal.FindDeletionsAsync(deletion.Time, cancellation).ConfigureAwait(false);
+        return found is [var only]
+            ? only
+            : throw HostErrors.DeletionUnplaced(primary, deletion.Name, deletion.Time, found.Length);
+    }
 
     private Task<PgWalTransaction?> FindUnlinkingAsync(
         string template, DateTimeOffset? since, CancellationToken cancellation)

@@ -56,13 +56,21 @@ internal static class HostErrors
             + "-TargetXid. Nothing was changed.");
 
     /// <error>The audit log has the deletion in a compressed chunk, and the WAL does not tell its transaction.</error>
-    public static DrException DeletionUnplaced(INode primary, string host, DateTimeOffset time) => DrException.Of(
-        DrErrorKind.NotFound,
-        primary.Name,
-        $"Finding the deletion of host {host}",
-        $"it was deleted at {time:u}, and the archived WAL has no transaction or several that deleted hosts then",
-        $"List them: Find-PgRecoveryTarget -After '{time.AddMinutes(-1):u}' -Before '{time.AddMinutes(10):u}' "
-            + "-Table hosts. Then give the number with -TargetXid. Nothing was changed.");
+    public static DrException DeletionUnplaced(INode primary, string host, DateTimeOffset time, int candidates)
+    {
+        var search = $"Find-PgRecoveryTarget -After '{time.AddMinutes(-1):u}' -Before '{time.AddMinutes(10):u}' "
+            + "-Table hosts -ArchiveWal";
+        var (found, remedy) = candidates == 0
+            ? ("no transaction", "If that was in the last minutes, the primary may not have archived it yet: wait, "
+                + $"or run {search}. That also warns of missing WAL. Then repeat the command.")
+            : ($"{candidates} transactions", $"List them: {search}. Then give the number with -TargetXid.");
+        return DrException.Of(
+            DrErrorKind.NotFound,
+            primary.Name,
+            $"Finding the deletion of host {host}",
+            $"it was deleted at {time:u}, and the archived WAL has {found} that deleted hosts then",
+            $"{remedy} Nothing was changed.");
+    }
 
     /// <param name="primary">The primary.</param>
     /// <param name="host">The name that was asked for.</param>

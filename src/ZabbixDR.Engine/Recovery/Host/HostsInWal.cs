@@ -45,12 +45,12 @@ internal sealed class HostsInWal(
         return null;
     }
 
-    /// <summary>Finds the transaction that deleted hosts at about a time; null unless there is exactly one.</summary>
-    public async Task<uint?> FindDeletionAsync(DateTimeOffset time, CancellationToken cancellation)
+    /// <summary>Finds the transactions that deleted hosts at about a time.</summary>
+    public async Task<uint[]> FindDeletionsAsync(DateTimeOffset time, CancellationToken cancellation)
     {
         var search = new TransactionSearch(time.AddSeconds(-5), time.AddMinutes(10));
         var found = await ReadAsync(search, null, cancellation).ConfigureAwait(false);
-        return found.FindAll(one => Deleted(one, "hosts") > 0) is [var only] ? only.Xid : null;
+        return [.. found.Where(one => Deleted(one, "hosts") > 0).Select(one => one.Xid)];
     }
 
     /// <summary>

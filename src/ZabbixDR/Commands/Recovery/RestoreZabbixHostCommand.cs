@@ -16,6 +16,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// instance, without history, and recovers it to just before this transaction. There it finds exactly the rows that
 /// were deleted: the host, its items, triggers, graphs, map elements, dashboard fields and others. It puts them back
 /// with their old ids. The hosts of several deletions come back in one transaction, with one result for each.</para>
+/// <para>The deletion must be in the archived WAL, also for -WhatIf and -Preview. If it is too recent, wait for
+/// archive_timeout, or first run Find-PgRecoveryTarget with -ArchiveWal.</para>
 /// <para>Values follow when the hosts are back. If Zabbix may have deleted some, they come from a second copy. Values
 /// whose partition or chunk was dropped since are left out. At the end, the copies are removed.</para>
 /// <para>If the missing values do not fit on the disks of the primary or of a standby, the command refuses them with

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Recovery.Host;
+using ZabbixDR.Engine.Tests.Nodes;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Host;
 
@@ -24,6 +25,18 @@ public sealed class HostMistakeTests
     [InlineData("web02", "2|1|False")]
     public void Hosts_that_are_not_named_stay_away_and_discovered_ones_follow_their_host(string names, string choice) =>
         Assert.Equal(choice, Choose(names, s_deletion));
+
+    [Theory]
+    [InlineData(0, "has no transaction that deleted hosts then", "may not have archived it yet")]
+    [InlineData(2, "has 2 transactions that deleted hosts then", "give the number with -TargetXid")]
+    public void A_deletion_that_is_not_archived_is_told_from_an_ambiguous_one(int found, string finding, string advice)
+    {
+        var error = HostErrors.DeletionUnplaced(LocalNode.Here(), "web01", DateTimeOffset.UnixEpoch, found);
+
+        Assert.EndsWith(finding, error.Finding, StringComparison.Ordinal);
+        Assert.Contains(advice, error.Message, StringComparison.Ordinal);
+        Assert.Contains("-Table hosts -ArchiveWal", error.Message, StringComparison.Ordinal);
+    }
 
     [Theory]
     [InlineData("", "1,2||False")]
