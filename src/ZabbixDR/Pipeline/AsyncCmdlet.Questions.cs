@@ -34,6 +34,9 @@ public abstract partial class AsyncCmdlet
         Suspend,
     }
 
+    /// <summary>The impact of a call that does less harm than its command declares; null for any other call.</summary>
+    internal virtual ConfirmImpact? LowerImpact => null;
+
     /// <inheritdoc/>
     protected sealed override void BeginProcessing() =>
         _cannotAsk = Confirmation.IsNeeded(this, MyInvocation, GetVariableValue) && !Confirmation.CanBeGiven(Host);
@@ -72,10 +75,7 @@ public abstract partial class AsyncCmdlet
         // ShouldProcess can offer no further choice. It still decides whenever nobody is to be asked.
         var isYes = Ask(() => Confirmation.IsNeeded(this, MyInvocation, GetVariableValue)
             ? _answerToAll ?? Prompt(question)
-            : ShouldProcess(
-                Everything(question),
-                QuestionText.OnOneScreen(question, Terminal.SizeOf(Host)),
-                question.Text));
+            : DecideWithoutPrompt(question));
         return isYes ? Permit(question.Text) : null;
     }
 
@@ -143,6 +143,19 @@ public abstract partial class AsyncCmdlet
     // On a screen it begins below "What if:", for which its lines have no room.
     private string Everything(UserQuestion question) =>
         (Terminal.IsScreen(Host) ? "\n" : "") + QuestionPrompt.Everything(question, Terminal.ColumnsOf(Host));
+
+    private bool DecideWithoutPrompt(UserQuestion question)
+    {
+        // ShouldProcess knows only the declared impact, and would ask after all.
+        if (LowerImpact is not null && !Confirmation.IsWhatIf(MyInvocation, GetVariableValue))
+        {
+            WriteVerbose(Everything(question));
+            return true;
+        }
+
+        var onScreen = QuestionText.OnOneScreen(question, Terminal.SizeOf(Host));
+        return ShouldProcess(Everything(question), onScreen, question.Text);
+    }
 
     private bool Prompt(UserQuestion question)
     {

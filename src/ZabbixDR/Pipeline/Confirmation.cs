@@ -26,7 +26,7 @@ internal static class Confirmation
             ? ((SwitchParameter)given).IsPresent
             : LanguagePrimitives.TryConvertTo<ConfirmImpact>(variable("ConfirmPreference"), out var preference)
                 && preference != ConfirmImpact.None
-                && command.ConfirmImpact >= preference;
+                && ((cmdlet as AsyncCmdlet)?.LowerImpact ?? command.ConfirmImpact) >= preference;
     }
 
     /// <summary>True if nothing may be changed. -WhatIf of a calling function sets the preference variable.</summary>

@@ -26,7 +26,8 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
 
     /// <summary>
     /// Makes the copy, writes nothing, and returns what would change: each field with its present value and the one
-    /// that would come back, and the conflicts. Secrets are masked.
+    /// that would come back, and the conflicts. Secrets are masked. Like a drill, it asks for confirmation only with
+    /// -Confirm, or if $ConfirmPreference is Medium or Low.
     /// </summary>
     [Parameter]
     public SwitchParameter Preview { get; set; }
@@ -89,6 +90,8 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
                 ?.SetValue(CommandRuntime, value.IsPresent);
         }
     }
+
+    internal override ConfirmImpact? LowerImpact => Preview ? ConfirmImpact.Medium : null;
 
     private protected UndoOptions Options() => new(
         ICopyParameters.Apply(this, new CopyRequest { IsFull = FullCopy, Set = BackupSet, Repository = Repository }))

@@ -89,9 +89,10 @@ public sealed class SeededUndoTests(LabFixture fixture) : IAsyncLifetime
             .Select(one => one.Transaction).ToList();
         var before = await objects.DescribeAsync();
 
-        const string Undo = "param($all) $all | Undo-ZabbixChange -Force -Confirm:$false";
+        const string Undo = "param($all) $all | Undo-ZabbixChange -Force";
         var rows = fixture.Session.Run($"{Undo} -Preview", deletions).Require().As<ZabbixUndoPreview>();
-        Assert.StartsWith("ChangeBlocked,", fixture.Session.Run(Undo, deletions).SingleError.FullyQualifiedErrorId);
+        var refusal = fixture.Session.Run($"{Undo} -Confirm:$false", deletions).SingleError;
+        Assert.StartsWith("ChangeBlocked,", refusal.FullyQualifiedErrorId);
 
         AssertSame(before, await objects.DescribeAsync(), "after the refusal");
         foreach (var (kind, id) in remade)

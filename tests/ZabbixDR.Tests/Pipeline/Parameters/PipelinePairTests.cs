@@ -98,6 +98,21 @@ public sealed partial class PipelinePairTests
         Assert.Contains(said, $"{Assert.Single(run.Output)}", StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("@() | Undo-ZabbixChange -Preview", false)]
+    [InlineData("@() | Restore-ZabbixHost -Preview", false)]
+    [InlineData("@() | Restore-ZabbixHost -Preview -Confirm", true)]
+    [InlineData("$ConfirmPreference = 'Medium'; @() | Restore-ZabbixHost -Preview", true)]
+    [InlineData("@() | Restore-ZabbixHost -Preview:$false", true)]
+    public void A_preview_needs_a_confirmation_only_on_request(string script, bool isNeeded)
+    {
+        using var session = ModuleSession.Open();
+
+        var errors = session.Run(script).Errors.Select(error => error.FullyQualifiedErrorId.Split(',')[0]);
+
+        Assert.Equal(isNeeded ? ["NobodyToAnswer"] : [], errors);
+    }
+
     [Fact]
     public void A_wrong_object_among_right_ones_is_one_failed_item()
     {
