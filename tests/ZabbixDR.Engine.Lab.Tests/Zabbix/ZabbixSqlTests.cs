@@ -482,6 +482,29 @@ public sealed partial class ZabbixSqlTests(PlainPostgres postgres) : IClassFixtu
     }
 
     [Fact]
+    public async Task What_is_locked_in_the_recovered_data_is_examined_later_and_nothing_else_is_repeated()
+    {
+        var copy = new QueriedServer(postgres.Node, await postgres.CreateAsync("7.0"), IsCopy: true);
+        var database = copy.Settings.Database;
+        var holding = postgres.QueryAsync(database, "BEGIN; LOCK users; SELECT pg_sleep(60)");
+        const string Holder = "FROM pg_locks WHERE relation = 'users'::regclass AND mode = 'AccessExclusiveLock'";
+        while (await postgres.QueryAsync(database, $"SELECT count(*) {Holder}") == "0") Assert.False(holding.IsFaulted);
+        var traps = new Dictionary<string, string> { ["snmp_lastsize"] = "7" };
+        var inUse = DataSurvey.Of(new ZabbixSurvey { Users = [], Hosts = [], TrapPosition = traps }, []);
+
+        var (paused, unread) = await DataSurvey.ReadZabbixAsync(copy, default);
+        var notes = new ExaminedData(DataSurvey.Of(paused, unread), inUse, database).Note(new(false, false));
+        var stillLocked = await ExaminedData.DescribeLockedAsync(copy, inUse, notes, default);
+        await postgres.QueryAsync(database, $"SELECT pg_cancel_backend(pid) {Holder}");
+        await Assert.ThrowsAsync<LabException>(() => holding);
+        var late = await ExaminedData.DescribeLockedAsync(copy, inUse, notes, default);
+
+        Assert.Empty(unread);
+        Assert.Equal("unread", Assert.Single(stillLocked).Id);
+        Assert.Equal("users that come back (2): Admin, anna", Assert.Single(late).Text);
+    }
+
+    [Fact]
     public async Task The_ids_and_the_revision_of_proxy_assignments_continue_after_those_of_the_old_database()
     {
         var copy = await postgres.CreateAsync("7.0");

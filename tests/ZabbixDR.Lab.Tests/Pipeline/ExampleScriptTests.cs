@@ -125,8 +125,10 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
             const string Users = "SELECT count(*) FROM users";
             var users = await Lab.QueryAsync(await Lab.LeaderAsync(), "zabbix", $"{Users}; TRUNCATE users CASCADE");
 
-            session.Run(paragraphs[2]).Require();
+            var warnings = session.Run(paragraphs[2]).Require().Warnings;
 
+            Assert.DoesNotContain(warnings, warning => warning.Contains("not examined", StringComparison.Ordinal));
+            Assert.Contains(warnings, warning => warning.StartsWith("users that come back", StringComparison.Ordinal));
             Assert.Equal(users, await Lab.QueryAsync(await Lab.LeaderAsync(), "zabbix", Users));
         }
         finally

@@ -23,6 +23,9 @@ internal sealed record CutoverNotes(bool HoldAlerts, bool SuspendRetention)
     /// <summary>The housekeeper's periods as they were; null if it was off.</summary>
     public IReadOnlyList<string>? Periods { get; init; }
 
+    /// <summary>The parts of the survey that can be read only when the recovery has ended.</summary>
+    public IReadOnlyList<string> Locked { get; init; } = [];
+
     public static RunFile<CutoverNotes> FileOf(string run) => new(run, "cutover");
 
     /// <summary>What was to come back, and is not in a survey of the service.</summary>

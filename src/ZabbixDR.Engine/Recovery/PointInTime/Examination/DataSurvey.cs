@@ -13,6 +13,10 @@ internal sealed record DataSurvey(
     private static readonly string s_tables = EmbeddedText.Read("list-tables.sql");
     private static readonly string s_zabbix = EmbeddedText.Read("survey-zabbix.sql");
 
+    // These parts serve only the decision on the cutover.
+    private static readonly string[] s_uselessLater =
+        [nameof(ZabbixSurvey.Version), nameof(ZabbixSurvey.LastRecordSets)];
+
     /// <summary>The survey of the server in use, for a recovery that stops it first.</summary>
     public static RunFile<DataSurvey> FileOf(string run) => new(run, "in-use");
 
@@ -37,12 +41,37 @@ internal sealed record DataSurvey(
     }
 
     /// <summary>Reads what can be read of Zabbix's tables.</summary>
-    public static async Task<(ZabbixSurvey Zabbix, IEnumerable<string> Unread)> ReadZabbixAsync(
-        QueriedServer server, CancellationToken cancellation)
+    public static Task<(ZabbixSurvey Zabbix, IEnumerable<string> Unread)> ReadZabbixAsync(
+        QueriedServer server, CancellationToken cancellation) =>
+        ReadPartsAsync(server, s_zabbix, mayPostpone: server.IsCopy, cancellation);
+
+    /// <summary>Reads only the parts that were <see cref="ZabbixSurvey.Locked"/>, after the recovery.</summary>
+    public static async Task<DataSurvey> ReadLockedAsync(
+        QueriedServer copy, IEnumerable<string> locked, CancellationToken cancellation)
     {
-        var (zabbix, failure) = await QueriedServer.TryAsync(
-            () => server.OnZabbixAsync<ZabbixSurvey>(s_zabbix, null, cancellation)).ConfigureAwait(false);
-        return (zabbix?.Found ?? new ZabbixSurvey(), zabbix?.ListFailures() ?? [$"Zabbix's tables ({failure})"]);
+        var names = string.Join(", ", locked.Select(SqlText.Literal));
+        var parts = $"SELECT * FROM ({s_zabbix}) parts WHERE name IN ({names})";
+        var (zabbix, unread) = await ReadPartsAsync(copy, parts, mayPostpone: false, cancellation)
+            .ConfigureAwait(false);
+        return Of(zabbix, unread);
+    }
+
+    /// <summary>A survey of Zabbix's tables alone.</summary>
+    public static DataSurvey Of(ZabbixSurvey zabbix, IEnumerable<string> unread) =>
+        new(new Dictionary<string, SurveyedTable[]?>(), zabbix, [.. unread]);
+
+    private static async Task<(ZabbixSurvey Zabbix, IEnumerable<string> Unread)> ReadPartsAsync(
+        QueriedServer server, string parts, bool mayPostpone, CancellationToken cancellation)
+    {
+        var (results, failure) = await QueriedServer.TryAsync(
+            () => server.OnZabbixAsync<ZabbixSurvey>(parts, null, cancellation)).ConfigureAwait(false);
+        if (results is null)
+        {
+            return (new ZabbixSurvey(), [$"Zabbix's tables ({failure})"]);
+        }
+
+        string[] locked = mayPostpone ? [.. results.Locked.Except(s_uselessLater)] : [];
+        return (results.Found with { Locked = locked }, results.ListFailures(except: locked));
     }
 }
 
@@ -65,6 +94,12 @@ internal sealed record ZabbixObject(long Id, string Name, string? State = null);
 /// <summary>The results of survey-zabbix.sql. What could not be read is null.</summary>
 internal sealed record ZabbixSurvey
 {
+    /// <summary>
+    /// The parts whose tables are locked in a recovered server. A recovery that pauses before the commit of a TRUNCATE
+    /// or ALTER TABLE holds the locks of that transaction until it ends.
+    /// </summary>
+    public IReadOnlyList<string> Locked { get; init; } = [];
+
     public int? Version { get; init; }
     public IReadOnlyList<ZabbixObject>? Hosts { get; init; }
     public IReadOnlyList<ZabbixObject>? DiscoveredHosts { get; init; }

@@ -44,6 +44,18 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
         };
     }
 
+    /// <summary>The findings about what was locked during the examination. The recovery must have ended.</summary>
+    public static async Task<IReadOnlyList<PgRecoveryFinding>> DescribeLockedAsync(
+        QueriedServer copy, DataSurvey? inUse, CutoverNotes notes, CancellationToken cancellation)
+    {
+        var then = await DataSurvey.ReadLockedAsync(copy, notes.Locked, cancellation).ConfigureAwait(false);
+
+        // A position of traps that is not read again would count as zero, and so as an earlier one.
+        var traps = notes.Locked.Contains(nameof(ZabbixSurvey.TrapPosition)) ? inUse?.Zabbix.TrapPosition : null;
+        var now = inUse is null ? null : DataSurvey.Of(inUse.Zabbix with { TrapPosition = traps }, inUse.Unread);
+        return new ExaminedData(then, now, copy.Settings.Database).Describe(notes);
+    }
+
     /// <summary>The choices, with what is to come back.</summary>
     public CutoverNotes Note(CutoverNotes chosen) => chosen with
     {
@@ -52,6 +64,7 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
         Templates = ZabbixFindings.OnlyIn(Then.Zabbix.Templates, Now?.Zabbix.Templates),
         Jobs = Jobs,
         Periods = Then.Zabbix.Periods,
+        Locked = Then.Zabbix.Locked,
         TrapPosition = SkipsTraps(chosen) ? Now?.Zabbix.TrapPosition : null,
     };
 
@@ -87,6 +100,10 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
             Then.Zabbix.WithoutPartition ?? []),
         .. Findings.Listing(
             "subscriptions", "subscriptions that go on without the changes since the target:", Subscriptions),
+        .. Findings.Listing(
+            "locked",
+            "examined when the recovery has ended, because a transaction that is left out locks them until then:",
+            Then.Zabbix.Locked),
         .. Findings.Listing(
             "unread",
             "not examined:",

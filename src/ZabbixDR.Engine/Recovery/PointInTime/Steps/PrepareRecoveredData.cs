@@ -57,6 +57,7 @@ internal sealed record PrepareRecoveredData : StandaloneServerStep
         await EnsureAsync(cancellation).ConfigureAwait(false);
         var notes = await CutoverNotes.FileOf(Server.Run).ReadAsync(Seen, cancellation).ConfigureAwait(false)
             ?? new CutoverNotes(HoldAlerts: false, SuspendRetention: false);
+        var late = await ExamineLockedAsync(notes, cancellation).ConfigureAwait(false);
         var wishes = new
         {
             Alerts = notes.HoldAlerts,
@@ -80,6 +81,7 @@ internal sealed record PrepareRecoveredData : StandaloneServerStep
             .ConfigureAwait(false);
         PgRecoveryFinding[] findings =
         [
+            .. late,
             .. notes.SuspendRetention ? await SuspendAsync(notes, cancellation).ConfigureAwait(false) : [],
             .. Findings.Listing(
                 "prepared",
@@ -89,6 +91,22 @@ internal sealed record PrepareRecoveredData : StandaloneServerStep
         messages.Warn(findings);
         var rows = (changed?.Found ?? []).Select(part => $"{part.Key} {part.Value}");
         _look = StepState.Done($"rows changed: {string.Join(", ", rows.DefaultIfEmpty("none"))}").With(findings);
+    }
+
+    // This must come before the changes, which delete the alerts that it counts.
+    private async Task<IReadOnlyList<PgRecoveryFinding>> ExamineLockedAsync(
+        CutoverNotes notes, CancellationToken cancellation)
+    {
+        if (notes.Locked.Count == 0)
+        {
+            return [];
+        }
+
+        var inUse = Primary is null
+            ? await DataSurvey.FileOf(Server.Run).ReadAsync(Seen, cancellation).ConfigureAwait(false)
+            : await DataSurvey.ReadAsync(new QueriedServer(RunNodes.Change(Primary), Server.Settings), cancellation)
+                .ConfigureAwait(false);
+        return await ExaminedData.DescribeLockedAsync(Recovered, inUse, notes, cancellation).ConfigureAwait(false);
     }
 
     // The question may have waited for hours.

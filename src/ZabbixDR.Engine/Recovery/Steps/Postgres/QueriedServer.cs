@@ -126,6 +126,10 @@ internal sealed record TableOwner(string Database, string Role, uint Schema = 11
 /// <param name="Failed">The error of each statement that failed.</param>
 internal sealed record PartResults<T>(T Found, IReadOnlyDictionary<string, string> Failed)
 {
+    /// <summary>The statements that failed because one of their tables is locked.</summary>
+    public IReadOnlyList<string> Locked { get; init; } = [];
+
     /// <summary>Each failure, with its name.</summary>
-    public IEnumerable<string> ListFailures() => Failed.Select(part => $"{part.Key} ({part.Value})");
+    public IEnumerable<string> ListFailures(params IEnumerable<string> except) =>
+        Failed.ExceptBy(except, part => part.Key).Select(part => $"{part.Key} ({part.Value})");
 }

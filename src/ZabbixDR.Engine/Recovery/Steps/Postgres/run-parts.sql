@@ -7,6 +7,7 @@ DECLARE
     names text[] := '{}';
     results jsonb[] := '{}';
     failed jsonb := '{}';
+    locked text[] := '{}';
 BEGIN
     PERFORM set_config('search_path', current_setting('zabbixdr.schema')::oid::regnamespace::text, true);
     FOR part IN EXECUTE format('SELECT * FROM (%s) parts (name, statement)', current_setting('zabbixdr.parts')) LOOP
@@ -16,8 +17,9 @@ BEGIN
             names := names || part.name::text;
         EXCEPTION WHEN OTHERS THEN
             failed := failed || jsonb_build_object(part.name, SQLERRM);
+            IF SQLSTATE = '55P03' THEN locked := locked || part.name::text; END IF;
         END;
     END LOOP;
-    PERFORM set_config('zabbixdr.answer', jsonb_build_object('Failed', failed, 'Found',
+    PERFORM set_config('zabbixdr.answer', jsonb_build_object('Failed', failed, 'Locked', locked, 'Found',
         (SELECT coalesce(jsonb_object_agg(n, r), '{}') FROM unnest(names, results) pairs (n, r)))::text, false);
 END
