@@ -22,9 +22,10 @@ internal sealed class SpanGaps(TransactionSearch search, WalToRead wal, IProgres
         {
             var (first, last) = missing;
             var segments = first == last ? $"{first} is" : $"{first} to {last} are";
-            var until = ended.First is { } next ? Text(next) : "the next commit";
-            Warn($"{segments} missing in repository {wal.Repository}: commits between {Text(from)} and {until} "
-                + "are unknown.");
+            if (HiddenBefore(ended, from) is { } hidden)
+            {
+                Warn($"{segments} missing in repository {wal.Repository}: {hidden}.");
+            }
         }
         else if (stretch == 0 && wal.BeginsThere && (ended.First is null || ended.First > search.After))
         {
@@ -64,6 +65,18 @@ internal sealed class SpanGaps(TransactionSearch search, WalToRead wal, IProgres
                 + "use Find-PgRecoveryTarget with -ArchiveWal.");
         }
     }
+
+    // The reading begins before the period, so a gap may have ended long before it. Such a gap has no commit of the
+    // period, but it may have the changes of a long transaction that committed in the period.
+    private string? HiddenBefore(WalDumpLine.Ended ended, DateTimeOffset from) => ended.First switch
+    {
+        null => $"commits between {Text(from)} and the next commit are unknown",
+        { } next when next + WalDumpScript.Disorder >= search.After =>
+            $"commits between {Text(from)} and {Text(next)} are unknown",
+        { } next when ended.HasPartial =>
+            $"the gap ended before {Text(next)}, but a transaction of the period may have begun there",
+        _ => null,
+    };
 
     private void Warn(string text) => messages?.Report(new OperationMessage(IsWarning: true, text));
 

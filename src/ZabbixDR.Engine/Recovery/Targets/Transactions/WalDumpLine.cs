@@ -17,7 +17,8 @@ internal abstract record WalDumpLine
         {
             ["P", var count, var newest] => new Progressed(Number(count), OptionalTime(newest)),
             ["W", var segment, var text] => new Complained(segment, text.Trim()),
-            ["E", var done, var first, var newest] => new Ended(done == "1", OptionalTime(first), OptionalTime(newest)),
+            ["E", var done, var first, var newest, .. var more] when more is [] or ["1"] =>
+                new Ended(done == "1", OptionalTime(first), OptionalTime(newest)) { HasPartial = more is not [] },
             ["R", var next, var oldest] => new Running(Oid(next), Oid(oldest)),
             ["I", var database, var child, var parent] => new Inherits(Oid(database), Oid(child), Oid(parent)),
             ["K", var xid, var files, var oids, var links, var types] => new Regrouped(
@@ -104,5 +105,9 @@ internal abstract record WalDumpLine
     /// The end of the output: whether commits after the period were read, and the times of the first and the newest
     /// commit or abort.
     /// </summary>
-    internal sealed record Ended(bool IsBehind, DateTimeOffset? First, DateTimeOffset? Newest) : WalDumpLine;
+    internal sealed record Ended(bool IsBehind, DateTimeOffset? First, DateTimeOffset? Newest) : WalDumpLine
+    {
+        /// <summary>Whether a transaction that ended in the period may have begun before this WAL.</summary>
+        public bool HasPartial { get; init; }
+    }
 }

@@ -29,8 +29,8 @@ internal static class WalDumpScript
     // the last timeline of the path. Pages with an older timeline are valid for it.
     private static readonly string s_program = EmbeddedText.Read("wal-dump.awk").TrimEnd('\n');
 
-    // The commit time is taken before the record is written, so the records can be slightly out of order.
-    private static readonly TimeSpan s_disorder = TimeSpan.FromSeconds(5);
+    /// <summary>The commit time is taken before the record is written, so records can be so far out of order.</summary>
+    public static TimeSpan Disorder { get; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// The command. It writes only to its own scratch directory, and always removes it. Its output is parsed by
@@ -66,9 +66,9 @@ internal static class WalDumpScript
         string.Create(CultureInfo.InvariantCulture, $"size={stretch.SegmentSize}"),
         string.Create(CultureInfo.InvariantCulture, $"timeline={stretch.Timeline}"),
         $"after={Text(search.After)}",
-        $"before={Text(search.IsExcerpt ? search.Before + s_disorder : search.Before)}",
+        $"before={Text(search.IsExcerpt ? search.Before + Disorder : search.Before)}",
         $"excerpt={(search.IsExcerpt ? 1 : 0)}",
-        $"stop={Text(search.Before + s_disorder)}",
+        $"stop={Text(search.Before + Disorder)}",
         string.Create(CultureInfo.InvariantCulture, $"minimum={search.MinimumRows}"),
         $"all={(search.All ? 1 : 0)}",
     ];

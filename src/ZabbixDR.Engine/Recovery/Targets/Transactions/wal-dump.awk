@@ -147,7 +147,8 @@ function classChanged(line, xid, operation,  file, database, blocks, count, i, b
     old = field(line, "off") + field(line, "old_off")
     if (operation ~ /^DELETE|UPDATE/ && (database, block, old) in classes) former[xid] = former[xid] " " classes[database, block, old]
 }
-function isLate(time) {
+function isLate(xid, time) {
+    if (time >= after && time <= before && begunBefore(xid)) carried = OFS 1
     if (first == "") first = time
     if (time > newest) newest = time
     return done = time > stop
@@ -156,7 +157,7 @@ function ends(xid, operation, line, text,  time, list, count, i) {
     if (match(text, /[0-9]+-[0-9][0-9]-[0-9][0-9] [0-9:.]+/) == 0) return
     time = substr(text, RSTART, RLENGTH)
     if (operation ~ /_PREPARED$/) xid = substr(text, length(operation) + 2) + 0
-    if (isLate(time)) return
+    if (isLate(xid, time)) return
     count = split(section(text, "subxacts"), list, " ")
     if (operation ~ /^COMMIT/) {
         for (i = 1; i <= count; i++) merge(xid, list[i])
@@ -214,7 +215,7 @@ function take(line,  part, xid) {
         addCounts(xid, part[3])
         ends(xid, "COMMIT", ", lsn: " part[4] ",", part[5])
     }
-    else isLate(substr(part[5], 8, 26))
+    else isLate(xid, substr(part[5], 8, 26))
 }
 # Starts the job that fetches and condenses a segment. A pipe to it makes it run in the background, and close() waits
 # for it. If the filter passes no record, the first one shows where the segment begins. The job's files have its name.
@@ -287,7 +288,7 @@ BEGIN {
         fflush()
     }
     if (excerpt && running_xid != "") print "R", next_xid, running_xid
-    print "E", done + 0, first, newest
+    print "E", done + 0, first, newest carried
     exit
 }
 # The jobs must have ended before their directory is removed.

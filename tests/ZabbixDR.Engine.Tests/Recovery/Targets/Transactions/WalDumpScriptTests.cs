@@ -106,6 +106,21 @@ public sealed class WalDumpScriptTests : IDisposable
             line => Assert.Equal(line.Transaction.Xid < 2449, line.Transaction.IsPartial));
     }
 
+    // The recording begins with a list of the running transactions. Its second segment has none.
+    [Theory]
+    [InlineData(0x63, 2026, false)]
+    [InlineData(0x64, 2026, true)]
+    [InlineData(0x64, 2027, false)]
+    public async Task The_end_says_whether_a_transaction_of_the_period_may_have_begun_before(
+        long firstSegment, int year, bool hasPartial)
+    {
+        var after = new DateTimeOffset(year, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+        var lines = await RunAsync(new TransactionSearch(after, after.AddYears(1)), firstSegment);
+
+        Assert.Equal(hasPartial, Assert.IsType<WalDumpLine.Ended>(lines[^1]).HasPartial);
+    }
+
     [Fact]
     public async Task A_segment_that_cannot_be_fetched_is_an_exit_code_and_the_folder_is_gone()
     {
@@ -122,11 +137,11 @@ public sealed class WalDumpScriptTests : IDisposable
     private static string Recorded(string file) =>
         Path.Combine(AppContext.BaseDirectory, "Recovery", "Targets", "Transactions", "Recorded", file);
 
-    private async Task<IReadOnlyList<WalDumpLine>> RunAsync(TransactionSearch search)
+    private async Task<IReadOnlyList<WalDumpLine>> RunAsync(TransactionSearch search, long first = 0x63)
     {
         // The recording is of one segment, so the records of its second file get positions in the next one.
         const string Fetch = """sed "s,lsn: 0/63,lsn: 0/${1#"${1%??}"}," "$0/$1.txt" >"$2" """;
-        var command = Command(search, ["sh", "-c", Fetch, Path.GetDirectoryName(Recorded("xids.txt"))!]);
+        var command = Command(search, ["sh", "-c", Fetch, Path.GetDirectoryName(Recorded("xids.txt"))!], first);
         var result = await LocalNode.Here().RunAsync(command, CancellationToken.None);
         Assert.True(result.ExitCode == 0, result.Error);
         Assert.Equal("", result.Error);
@@ -134,9 +149,9 @@ public sealed class WalDumpScriptTests : IDisposable
         return [.. result.Lines.Select(WalDumpLine.Read)];
     }
 
-    private ObservingCommand Command(TransactionSearch search, IReadOnlyList<string> fetch) =>
+    private ObservingCommand Command(TransactionSearch search, IReadOnlyList<string> fetch, long first = 0x63) =>
         WalDumpScript.Command(
-            new WalStretch(2, 16 * 1024 * 1024, [new WalStretch.Range(2, 0x63, 0x64)]), search, _folder, fetch, "") with
+            new WalStretch(2, 16 * 1024 * 1024, [new(2, first, 0x64)]), search, _folder, fetch, "") with
         {
             User = null,
         };
