@@ -23,6 +23,19 @@ internal static class UsedLibraries
         WHERE pg_catalog.current_setting('dynamic_library_path') = '$libdir'
         """;
 
+    // A policy compresses the first chunk days after compression was turned on, and every server then needs that
+    // library. A primary that runs as the Apache edition compresses nothing, whatever its catalog says.
+    private const string Compressor = """
+        SELECT pg_catalog.concat('timescaledb-tsl-', extversion) FROM pg_catalog.pg_extension
+        WHERE extname = 'timescaledb' AND extversion !~ '^[01][.]'
+            AND pg_catalog.current_setting('timescaledb.license', true) = 'timescale'
+            AND pg_catalog.current_setting('dynamic_library_path') = '$libdir'
+        """;
+
+    /// <summary>Whether a hypertable has compression on. The view hides that the catalog changed in 2.29.</summary>
+    internal const string IsCompressionOn =
+        "SELECT EXISTS (SELECT FROM timescaledb_information.hypertables WHERE compression_enabled)";
+
     /// <summary>Asks the primary. There are none if it searches other folders than PostgreSQL's own.</summary>
     /// <exception cref="DrException">Those of <see cref="PostgresErrors"/>.</exception>
     public static async Task<IReadOnlyList<string>> ReadAsync(
@@ -33,15 +46,23 @@ internal static class UsedLibraries
         {
             try
             {
-                using var command = session.Connection.CreateCommand();
-                command.CommandText = Query;
-                var names = await command.ExecuteScalarAsync(cancellation).ConfigureAwait(false);
-                return PreloadedLibraries.Split(names as string ?? "");
+                var names = PreloadedLibraries.Split(await AskAsync(Query).ConfigureAwait(false) as string ?? "");
+                return await AskAsync(Compressor).ConfigureAwait(false) is string library
+                    && await AskAsync(IsCompressionOn).ConfigureAwait(false) is true
+                    ? [.. names.Union([library])]
+                    : names;
             }
             catch (Exception error) when (error is NpgsqlException or TimeoutException)
             {
                 throw PostgresErrors.From(primary, "Reading which libraries PostgreSQL uses", error);
             }
+        }
+
+        async Task<object?> AskAsync(string query)
+        {
+            using var command = session.Connection.CreateCommand();
+            command.CommandText = query;
+            return await command.ExecuteScalarAsync(cancellation).ConfigureAwait(false);
         }
     }
 

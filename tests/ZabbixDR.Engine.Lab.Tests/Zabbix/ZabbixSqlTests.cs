@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
@@ -524,6 +525,30 @@ public sealed partial class ZabbixSqlTests(PlainPostgres postgres) : IClassFixtu
         Assert.Empty(counters.Unread.Concat(failures));
         const string Query = "SELECT nextid, revision FROM ids, host_proxy WHERE table_name ~ '^host(s|_proxy)$'";
         Assert.Equal("10020|10020\n10070|10020", await postgres.QueryAsync(copy.Database, $"{Query} ORDER BY 1"));
+    }
+
+    // Debian's edition cannot turn compression on. The catalog gets the state that TimescaleDB sets for it.
+    [Fact]
+    public async Task Compression_counts_before_the_first_compressed_chunk_unless_the_primary_cannot_compress()
+    {
+        var server = await postgres.CreateAsync("7.0");
+        var answers = await postgres.QueryAsync(
+            server.Database,
+            $"""
+            CREATE EXTENSION timescaledb;
+            SELECT FROM create_hypertable('history', 'clock', chunk_time_interval => 86400);
+            {UsedLibraries.IsCompressionOn};
+            UPDATE _timescaledb_catalog.hypertable SET compression_state = 1;
+            {UsedLibraries.IsCompressionOn};
+            """,
+            "postgres");
+
+        var client = new PostgresClient(server with { MonitorUser = null });
+        var libraries = await UsedLibraries.ReadAsync(client, postgres.Node, default);
+
+        Assert.Equal("f\nt", answers);
+        Assert.Contains("timescaledb", libraries);
+        Assert.DoesNotContain(libraries, name => name.Contains("tsl", StringComparison.Ordinal));
     }
 
     // Debian's edition cannot compress. The catalog gets the row that TimescaleDB writes for a compressed chunk.
