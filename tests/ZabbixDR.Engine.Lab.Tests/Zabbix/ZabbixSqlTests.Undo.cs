@@ -37,6 +37,38 @@ public sealed partial class ZabbixSqlTests
         Assert.Equal("2", await change.QueryAsync("SELECT hosttagid FROM host_tag"));
     }
 
+    // An import of a template finds its objects by their uuid, also under another name.
+    [Fact]
+    public async Task An_object_is_refused_while_another_of_its_kind_has_its_uuid()
+    {
+        string[] tables = ["items", "triggers", "graphs", "httptest", "dashboard", "valuemap", "hosts", "hstgrp"];
+        var deletion = string.Concat(tables.Select(table => $"DELETE FROM {table} WHERE uuid <> '';"));
+        var change = await SampleChange.MakeAsync(postgres, "7.0", deletion, Objects(900));
+        await change.QueryAsync(Objects(901));
+
+        var refusal = await Assert.ThrowsAsync<DrException>(() => change.UndoAsync(overwrites: true));
+        await change.QueryAsync("""
+            UPDATE items SET flags = 2 WHERE itemid = 901; UPDATE hstgrp SET type = 1 WHERE groupid = 901;
+            UPDATE triggers SET templateid = 201 WHERE triggerid = 901; UPDATE graphs SET flags = 2;
+            DELETE FROM httptest; DELETE FROM dashboard; DELETE FROM valuemap; DELETE FROM hosts WHERE hostid = 901
+            """);
+        var result = await change.UndoAsync(overwrites: true);
+
+        Assert.Equal(tables.Length, refusal.Finding.Split("(id 901) by its uuid").Length - 1);
+        Assert.Equal(tables.Length, result.Rows);
+
+        static string Objects(int id) => $"""
+            INSERT INTO items (itemid, hostid, key_, uuid) VALUES ({id}, 10, 'n{id}', 'a');
+            INSERT INTO triggers (triggerid, description, uuid) VALUES ({id}, 'n{id}', 'a');
+            INSERT INTO graphs (graphid, name, uuid) VALUES ({id}, 'n{id}', 'a');
+            INSERT INTO httptest (httptestid, hostid, name, uuid) VALUES ({id}, 10, 'n{id}', 'a');
+            INSERT INTO dashboard (dashboardid, templateid, name, uuid) VALUES ({id}, 10, 'n{id}', 'a');
+            INSERT INTO valuemap (valuemapid, hostid, name, uuid) VALUES ({id}, 10, 'n{id}', 'a');
+            INSERT INTO hosts (hostid, host, name, flags, uuid) VALUES ({id}, 'n{id}', 'n{id}', 2, 'a');
+            INSERT INTO hstgrp (groupid, name, uuid) VALUES ({id}, 'n{id}', 'a')
+            """;
+    }
+
     [Fact]
     public async Task A_preview_has_both_values_and_the_conflicts_but_no_secret_and_writes_nothing()
     {

@@ -35,8 +35,10 @@ WHERE old - key = new - key AND NOT EXISTS (SELECT FROM pg_constraint WHERE conf
 SELECT format('DELETE FROM %s WHERE %I = ANY (%L::bigint[])', relation, key, array_agg(old->>key))
 FROM equal_rows GROUP BY relation, key \gexec
 INSERT INTO obstacles
-SELECT format('%s (id %s) would be a duplicate of %s (id %s)',
-    pg_temp.full_label(relname, old), old->>key, pg_temp.label(relname, new), new->>key), pg_temp.host_of(old)
+SELECT format('%s (id %s) would be a duplicate of %s (id %s)%s',
+    pg_temp.full_label(relname, old), old->>key, pg_temp.label(relname, new), new->>key,
+    CASE WHEN nullif(old->>'uuid', '') = new->>'uuid' THEN ' by its uuid, which renaming does not change' END),
+    pg_temp.host_of(old)
 FROM (TABLE duplicates EXCEPT SELECT relname, key, old, new FROM equal_rows) conflicts;
 DELETE FROM restored WHERE operation = 1 AND (relname, content) IN (SELECT relname, old FROM equal_rows);
 

@@ -6,7 +6,17 @@ SELECT *, '' FROM (VALUES
     -- The proxies of Zabbix 6.0 are hosts with status 5 or 6.
     ('hosts', 'host', 'CASE WHEN flags & 2 = 0 THEN status > 3 END'),
     ('hosts', 'name', 'CASE WHEN flags & 2 = 0 AND name <> '''' THEN status > 3 END'),
+    -- An import finds objects by their uuid, which is unique for each kind across all templates (checkUuidDuplicates).
+    -- It does not look for inherited or discovered objects.
     ('hosts', 'uuid', 'CASE WHEN status = 3 THEN nullif(uuid, '''') END'),
+    ('hosts', 'uuid', 'CASE WHEN flags = 2 AND templateid IS NULL THEN nullif(uuid, '''') END'),
+    ('items', 'uuid', 'CASE WHEN uuid <> '''' AND flags < 4 AND templateid IS NULL THEN flags END'),
+    ('triggers', 'uuid', 'CASE WHEN uuid <> '''' AND flags < 4 AND templateid IS NULL THEN flags END'),
+    ('graphs', 'uuid', 'CASE WHEN uuid <> '''' AND flags < 4 AND templateid IS NULL THEN flags END'),
+    ('httptest', 'uuid', 'CASE WHEN templateid IS NULL THEN nullif(uuid, '''') END'),
+    ('hstgrp', 'uuid', 'CASE WHEN uuid <> '''' THEN coalesce(to_jsonb(one.*)->>''type'', '''') END'),
+    ('dashboard', 'uuid', 'nullif(uuid, '''')'),
+    ('valuemap', 'uuid', 'nullif(uuid, '''')'),
     ('services', 'uuid', 'nullif(uuid, '''')'),
     ('items', 'hostid', 'key_'),
     ('items', 'hostid', 'nullif(inventory_link, 0)'),
