@@ -27,7 +27,7 @@ internal static class LaterArchive
             Loses = "what was not archived; the old data is kept",
             Decision = "A recovery from the archive takes as long as the restore of a backup.",
             Next = NextCommand.RecoverLatest(name, now.Fenced),
-            Note = $"{why} The command replays it.{faster}",
+            Note = $"{why} Restore-PgPointInTime -Latest replays it.{faster}",
         };
         return StoppedPgBackRest.Before(state, scenario) ?? scenario;
     }
