@@ -240,7 +240,7 @@ public static class FindTransactions
         "Fetching WAL from the archive",
         text.Length == 0 ? "the command failed without an error message" : text,
         "Check whether the segment has expired meanwhile or is damaged (Test-PgBackRestRepository -Full), "
-            + "and whether /var/tmp has space for twelve segments.");
+            + "and whether /var/tmp has space for eleven segments.");
 
     /// <error>pg_waldump was not found on the node.</error>
     private static DrException WalDumpMissing(INode node, string text) => DrException.Of(
