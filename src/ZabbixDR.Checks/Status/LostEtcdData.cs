@@ -48,11 +48,9 @@ internal static class LostEtcdData
             Loses = now.SilentServers is [] ? leader.Loses ?? $"nothing: {leader.Name} has the newest data" : unseen,
             Evidence = [.. scenario.Evidence, .. now.State.Leftovers.Servers.Select(NewestData.Describe)],
         };
-        var choice = $"Choose the server whose data the cluster keeps: {leader.Doubt}. Copy the data directories of "
-            + $"the others first. The command chooses {leader.Name}.";
         return leader.Doubt is null || scenario.Next != NextCommand.RestoreEtcd ? scenario : scenario with
         {
-            Decision = $"{scenario.Decision} {choice}".TrimStart(),
+            Decision = $"{scenario.Decision} {StoppedServers.ChooseData(leader.Doubt, leader.Name)}".TrimStart(),
             Next = NextCommand.RestoreEtcd.With("Leader", leader.Name),
         };
     }

@@ -53,6 +53,10 @@ internal static class StoppedServers
     public static string DecideOn(IEnumerable<string> silent) =>
         $"Switch {string.Join(", ", silent)} on again: it may have newer data. Or make sure that it stays off.";
 
+    public static string ChooseData(string doubt, string chosen) =>
+        $"Choose the server whose data the cluster keeps: {doubt}. Copy the data directories of the others first. "
+        + $"The command chooses {chosen}.";
+
     private static ScenarioDraft StartNewest(Situation now, NewestData newest)
     {
         var (state, server) = (now.State, newest.Server);
@@ -75,10 +79,7 @@ internal static class StoppedServers
             Evidence = [.. scenario.Evidence, .. state.Leftovers.Servers.Select(NewestData.Describe)],
             Note = "Start no other Patroni before this one answers. If it cannot start, start that of another server.",
         });
-        var choice = newest.Doubt is null
-            ? null
-            : $"Choose the server whose data the cluster keeps: {newest.Doubt}. Copy the data directories of the "
-                + $"others first. The command chooses {server.Name}.";
+        var choice = newest.Doubt is { } doubt ? ChooseData(doubt, server.Name) : null;
         var isBlocked = state.Leftovers.BlockOn(server.Name, NodeRole.Postgres) is not null;
         scenario = isBlocked
             ? scenario with { Next = NextCommand.Unblock(silent).With("Node", server.Name).With("Force") }
