@@ -24,11 +24,18 @@ SELECT CASE
         WHEN bool_or(number > 2 OR (number = 1) = (interval_length IS NULL))
             THEN 'it is a hypertable with other dimensions than one of time and one of space'
 
-        -- A query would return no row of these chunks, and no error.
+        -- A query would return no row of these chunks, and no error. In 2.25, enable_columnarscan replaces
+        -- enable_transparent_decompression. Before, it hides nothing. From 2.28 on, enable_optimizations hides nothing.
         WHEN EXISTS (TABLE compressed) AND (
             current_setting('timescaledb.license', true) IS DISTINCT FROM 'timescale'
             OR current_setting('timescaledb.restoring', true) = 'on'
-            OR current_setting('timescaledb.enable_transparent_decompression', true) = 'off')
+            OR 'off' = (
+                SELECT setting FROM pg_settings
+                WHERE name IN ('timescaledb.enable_transparent_decompression', 'timescaledb.enable_columnarscan')
+                ORDER BY name DESC LIMIT 1)
+            OR current_setting('timescaledb.enable_optimizations', true) = 'off' AND EXISTS (
+                SELECT FROM pg_extension WHERE extname = 'timescaledb'
+                    AND string_to_array(substring(extversion FROM '^\d+\.\d+'), '.')::int[] < '{2,28}'))
             THEN 'it has compressed chunks, which the edition or the settings of TimescaleDB on this node cannot read'
         ELSE '' END AS hypertable_problem,
 
