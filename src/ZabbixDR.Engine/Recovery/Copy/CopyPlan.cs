@@ -32,7 +32,8 @@ internal sealed record CopyPlan(
         using (var writer = new TarWriter(archive, leaveOpen: true))
         {
             var files = s_scripts.Select(name => (name, NodeScript.Read(name)))
-                .Append(("left-out", LeftOut.Lines)).Append(("read.sql", Reading(reader)));
+                .Append(("left-out", LeftOut.Lines)).Append(("guard.sql", LeftOut.Guard(reader.Tables)))
+                .Append(("read.sql", Reading(reader)));
             foreach (var (name, text) in files)
             {
                 using var content = new MemoryStream(Encoding.UTF8.GetBytes(text));
@@ -84,9 +85,9 @@ internal sealed record CopyPlan(
 
     // A standby holds the locks of the transactions that were open at a stop. Nobody would release them.
     private string Reading(CopyReader reader) =>
-        $"\\set VERBOSITY terse\n{reader.Login}SET lock_timeout = '3s'; SET jit = off;\n{LeftOut.Guard(reader.Tables)}"
+        $"\\set VERBOSITY terse\n{reader.Login}SET lock_timeout = '3s'; SET jit = off;\n"
         + string.Concat(Stops.Select(stop =>
-            (IsStandby ? Move(stop) : "") + "EXECUTE guard \\gexec\n"
+            (IsStandby ? Move(stop) : "") + "\\i guard.sql\n"
             + string.Concat(stop.Scripts.Select((script, index) => $"\\o {stop.OutputOf(index)}\n{script}\n"))
             + "\\o\n\\! echo @read\n"));
 

@@ -47,7 +47,7 @@ internal sealed partial record LeftOutFiles(IReadOnlyList<LeftOutFiles.SparseFil
         CancellationToken cancellation)
     {
         var server = deployment.Topology.Postgres!;
-        var script = $"{FindObstacle}{Variables(tables, isRead: false)}SELECT file FROM (\n{s_list}) files";
+        var script = FindObstacle + ListUnread(tables);
         var unread = (await new Psql(server).WithScript("the list of the tables' files", script)
             .ReadAsync(primary, cancellation).ConfigureAwait(false)).Split('\n');
         if (unread[0] != "none")
@@ -71,6 +71,10 @@ internal sealed partial record LeftOutFiles(IReadOnlyList<LeftOutFiles.SparseFil
             .ConfigureAwait(false);
         return failure is null ? Choose(manifest, [.. unread]) : new([], failure.Finding);
     }
+
+    /// <summary>The script that prints the paths of the files of all tables but some.</summary>
+    public static string ListUnread(string tables) =>
+        $"{Variables(tables, isRead: false)}SELECT file FROM (\n{s_list}) files";
 
     /// <summary>Chooses among the lines of a manifest, by the paths that pg_relation_filepath returns.</summary>
     public static LeftOutFiles Choose(IReadOnlyList<string> manifest, HashSet<string> unread)
@@ -103,23 +107,23 @@ internal sealed partial record LeftOutFiles(IReadOnlyList<LeftOutFiles.SparseFil
     public bool MayExplain(string failure) => Files.Count > 0 && Symptom().IsMatch(failure);
 
     /// <summary>
-    /// Prepares the statement <c>guard</c> for <c>\gexec</c>, which ends the script if a table that is read
-    /// lacks a file. Production's catalog cannot rule that out: the file may have had another table's name then.
+    /// The script that fails if a table that is read lacks a file. Production's catalog cannot rule that out: the file
+    /// may have had another table's name then.
     /// </summary>
     public string Guard(string tables)
     {
         var files = string.Join(',', Files.Select(file => file.Relation).Distinct());
         return $$"""
-            {{Variables(tables, isRead: true)}}PREPARE guard AS
+            {{Variables(tables, isRead: true)}}
             SELECT format('DO %L', format('BEGIN RAISE EXCEPTION ''table %% was left out [LeftOut]'', %L; END', name))
             FROM (
-            {{s_list}}) files JOIN unnest('{{{files}}}'::text[]) file USING (file) LIMIT 1;
+            {{s_list}}) files JOIN unnest('{{{files}}}'::text[]) file USING (file) LIMIT 1 \gexec
 
             """;
     }
 
     private static string Variables(string tables, bool isRead) =>
-        $"SELECT {SqlText.Literal(tables)} AS wanted, '{isRead}' AS is_read \\gset\n";
+        $"SELECT {SqlText.Literal(tables)} AS wanted, '{isRead}' AS is_read \\gset\n{Hypertables.Parts}";
 
     [GeneratedRegex("""^(?<root>pg_tblspc/\d+)=.*"tablespace-name":"(?<name>[\w-]+)",""")]
     private static partial Regex Tablespace();
