@@ -23,6 +23,8 @@ internal sealed record PgRelation(uint Oid, uint Tablespace, uint FileNode, char
     /// <summary>The number of its partitioned indexes. Each adds a row to pg_inherits for each partition.</summary>
     public int PartitionedIndexes { get; init; }
 
+    public bool IsHypertable { get; init; }
+
     /// <summary>Whether it holds compressed rows of TimescaleDB: it has columns of that extension's type.</summary>
     public bool IsCompressed { get; init; }
 

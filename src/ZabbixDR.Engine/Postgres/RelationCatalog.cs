@@ -7,6 +7,7 @@ namespace ZabbixDR.Engine.Postgres;
 internal static class RelationCatalog
 {
     private const string Hypertables = "_timescaledb_catalog.hypertable";
+    private const string Chunks = "_timescaledb_catalog.chunk";
     private const string CompressionSettings = "_timescaledb_catalog.compression_settings";
 
     // In pg_class, zero means the default tablespace of the database.
@@ -42,35 +43,47 @@ internal static class RelationCatalog
                 return relations;
             }
 
-            var hypertables = await DrException.UnlessAbsentAsync(() => session.CopyAsync(
-                Hypertables,
-                "id, schema_name, table_name, compressed_hypertable_id",
-                row => new Hypertable(row.Read<int>(), $"{row.Read<string>()}.{row.Read<string>()}", row.Read<int?>()),
-                cancellation)).ConfigureAwait(false);
+            var hypertables = await PairsAsync(Hypertables, "compressed_hypertable_id").ConfigureAwait(false);
 
-            // Older versions lack the table or its second column, and need neither.
+            // Versions before 2.19 lack the table or its second column. The row of a chunk has the link there.
             var chunks = await DrException.UnlessAbsentAsync(() => session.CopyAsync(
                 CompressionSettings,
                 "relid, compress_relid",
                 row => new Chunk((uint)row.Read<int>(), (uint?)row.Read<int?>()),
                 cancellation)).ConfigureAwait(false);
-            return WithCompressed(relations, hypertables ?? [], chunks ?? []);
+            var pairs = chunks is null ? await PairsAsync(Chunks, "compressed_chunk_id").ConfigureAwait(false) : [];
+            return WithCompressed(relations, hypertables, pairs, chunks ?? []);
         }
+
+        async Task<IReadOnlyList<Paired>> PairsAsync(string table, string partner) =>
+            await DrException.UnlessAbsentAsync(() => session.CopyAsync(
+                table,
+                $"id, schema_name, table_name, {partner}",
+                row => new Paired(row.Read<int>(), $"{row.Read<string>()}.{row.Read<string>()}", row.Read<int?>()),
+                cancellation)).ConfigureAwait(false) ?? [];
     }
 
     /// <summary>
     /// Gives the tables with compressed rows their parent. TimescaleDB keeps these rows in the chunks of a second
-    /// hypertable. From 2.29 on, it keeps them in a table that only the chunk's compression settings name.
+    /// hypertable, which do not inherit from it from 2.14 on. From 2.29 on, it keeps them in a table that only the
+    /// chunk's compression settings name.
     /// </summary>
     internal static IReadOnlyList<PgRelation> WithCompressed(
-        IReadOnlyList<PgRelation> relations, IReadOnlyList<Hypertable> hypertables, IReadOnlyList<Chunk> chunks)
+        IReadOnlyList<PgRelation> relations, IReadOnlyList<Paired> hypertables, IReadOnlyList<Paired> pairs,
+        IReadOnlyList<Chunk> chunks)
     {
         var oids = relations.DistinctBy(relation => relation.FullName)
             .ToDictionary(one => one.FullName, one => one.Oid);
-        var owners = hypertables.Join(hypertables, one => one.Id, one => one.CompressedId, (second, first) =>
-            (Second: second.Name, First: first.Name)).ToDictionary(pair => pair.Second, pair => pair.First);
+        var owners = new[] { hypertables, pairs }
+            .SelectMany(all => all.Join(all, one => one.Id, one => one.CompressedId, (rows, of) => (rows, of)))
+            .DistinctBy(pair => pair.rows.Name).ToDictionary(pair => pair.rows.Name, pair => pair.of.Name);
         var chunkOf = chunks.ToLookup(chunk => chunk.Compressed, chunk => chunk.Oid);
-        return [.. relations.Select(relation => relation with { Parent = ParentOf(relation) })];
+        var names = hypertables.Select(one => one.Name).ToHashSet();
+        return
+        [
+            .. from relation in relations
+               select relation with { Parent = ParentOf(relation), IsHypertable = names.Contains(relation.FullName) },
+        ];
 
         uint ParentOf(PgRelation relation) => relation switch
         {
@@ -95,8 +108,8 @@ internal static class RelationCatalog
         SchemaOid = (uint)row.GetInt64(10),
     };
 
-    /// <summary>A hypertable, and the id of the one that has its compressed rows.</summary>
-    internal sealed record Hypertable(int? Id, string Name, int? CompressedId);
+    /// <summary>A hypertable or a chunk, and the id of the one that has its compressed rows.</summary>
+    internal sealed record Paired(int? Id, string Name, int? CompressedId);
 
     /// <summary>A chunk, and the OID of the table that has its compressed rows.</summary>
     internal sealed record Chunk(uint Oid, uint? Compressed);

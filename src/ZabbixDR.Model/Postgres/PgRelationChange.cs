@@ -17,6 +17,14 @@ public sealed record PgRelationChange
     /// </summary>
     public string? Parent { get; init; }
 
+    /// <summary>True if the <see cref="Parent"/> is a hypertable of TimescaleDB.</summary>
+    public bool IsChunk { get; init; }
+
+    /// <summary>
+    /// True if the relation holds the compressed rows of a chunk. Its counts are then batches of up to 1,000 rows.
+    /// </summary>
+    public bool IsCompressed { get; init; }
+
     /// <summary>The table that the change counts for: the <see cref="Parent"/>, or the relation itself.</summary>
     public string Table => Parent ?? Relation;
 
@@ -39,23 +47,35 @@ public sealed record PgRelationChange
     public long Deleted { get; init; }
 
     /// <inheritdoc/>
-    public override string ToString()
+    public override string ToString() => Describe(mayDecompress: false);
+
+    /// <param name="mayDecompress">
+    /// Whether the transaction deleted batches of the table and inserted rows. To change a part of a batch, TimescaleDB
+    /// moves its rows back into the chunk. The WAL does not tell that from a user's DELETE and INSERT.
+    /// </param>
+    internal string Describe(bool mayDecompress)
     {
-        (string Word, long Count)[] counts = [("deleted", Deleted), ("updated", Updated), ("inserted", Inserted)];
+        (string Word, long Count)[] counts =
+        [
+            (mayDecompress && IsCompressed ? "deleted or decompressed" : "deleted", Deleted),
+            ("updated", Updated),
+            (mayDecompress && !IsCompressed ? "decompressed or inserted" : "inserted", Inserted),
+        ];
         var rows = string.Join(", ", counts.Where(count => count.Count > 0)
             .Select(count => string.Create(CultureInfo.InvariantCulture, $"{count.Word} {count.Count}")));
+        var unit = IsCompressed ? "compressed batches" : "rows";
         if (Fate == PgRelationFate.Kept)
         {
-            return $"{rows} rows of {Table}";
+            return $"{rows} {unit} of {Table}";
         }
 
-        var what = Relation;
+        var (what, part) = (Relation, IsChunk ? "chunk" : "partition");
         if (Parent is not null)
         {
-            what = Relation == File ? $"partitions of {Parent}" : $"partition {Relation} of {Parent}";
+            what = Relation == File ? $"{part}s of {Parent}" : $"{part} {Relation} of {Parent}";
         }
 
-        return $"{Word(Fate)} {what}{(rows.Length > 0 ? $", {rows} rows of it" : "")}";
+        return $"{Word(Fate)} {what}{(rows.Length > 0 ? $", {rows} {unit} of it" : "")}";
     }
 
     /// <summary>The change of a relation, as a verb.</summary>

@@ -67,9 +67,12 @@ public sealed partial record PgWalTransaction
     {
         PgHousekeeping.Housekeeper => $"[housekeeper] {Describe(MostParts)}",
         PgHousekeeping.Compression => $"[compression] chunks of {Parents()}",
-        PgHousekeeping.Retention => $"[retention] dropped partitions of {Parents()}",
+        PgHousekeeping.Retention => $"[retention] dropped {(HasChunks ? "chunks" : "partitions")} of {Parents()}",
         _ => Activity is null ? Describe(MostParts) : $"{Activity} ({Describe(1)})",
     };
+
+    // Only TimescaleDB's catalog shows that a file without a known parent was a chunk.
+    private bool HasChunks => Changes.Any(change => change.IsChunk || change.Relation == "_timescaledb_catalog.chunk");
 
     /// <inheritdoc/>
     public override string ToString() => $"{Xid}: {Summary}";
@@ -100,7 +103,8 @@ public sealed partial record PgWalTransaction
     {
         if (change.Parent is not null)
         {
-            return $"{change.Fate} {change.Database} {change.Parent}";
+            var isOfBatches = change is { IsCompressed: true, Fate: PgRelationFate.Kept };
+            return $"{change.Fate} {isOfBatches} {change.Database} {change.Parent}";
         }
 
         var isDropped = change.Fate is PgRelationFate.Dropped or PgRelationFate.DroppedOrRewritten;
@@ -117,9 +121,12 @@ public sealed partial record PgWalTransaction
             return alike.Count() == 1 ? "dropped 1 more file" : $"dropped {alike.Count()} more files";
         }
 
+        var ofTable = Changes.Where(change => change.Table == first.Table).ToList();
+        var mayDecompress = ofTable.Exists(change => change is { IsCompressed: true, Deleted: > 0 })
+            && ofTable.Exists(change => change is { IsCompressed: false, Inserted: > 0 });
         if (alike.Count() == 1)
         {
-            return $"{first}";
+            return first.Describe(mayDecompress);
         }
 
         var together = first with
@@ -131,6 +138,6 @@ public sealed partial record PgWalTransaction
         };
         return first.Parent is null
             ? $"{PgRelationChange.Word(first.Fate)} {alike.Count()} files: {first.File} and others"
-            : $"{together}";
+            : together.Describe(mayDecompress);
     }
 }

@@ -128,7 +128,8 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
         Assert.Equal(
             tables.SelectMany(table => new[]
             {
-                $"deleted 200 rows of public.{table}", $"[retention] dropped partitions of public.{table}",
+                $"deleted 200 rows of public.{table}",
+                $"[retention] dropped {(table == "find_days" ? "partitions" : "chunks")} of public.{table}",
             }),
             found.Where(one => one.Xid != number).Select(one => one.Summary));
         Assert.Contains(left, one => one.Xid == number);

@@ -17,7 +17,10 @@ internal sealed record DumpedTransaction
     /// <summary>The files that the transaction removed and had not created itself.</summary>
     public required IReadOnlyList<RelationFile> Lost { get; init; }
 
-    /// <summary>The files that the transaction created and kept, and whether pages were copied into each.</summary>
+    /// <summary>
+    /// The files that the transaction created and kept, and whether each was filled: pages were copied into it, or it
+    /// was made for a rewrite.
+    /// </summary>
     public required IReadOnlyList<(RelationFile File, bool IsFilled)> Made { get; init; }
 
     /// <summary>The databases that the transaction dropped.</summary>

@@ -44,17 +44,25 @@ internal sealed class PartitionParents(RelationNames names)
                 }
             }
         }
+
+        // The catalog knows a chunk's last file, so its compressions are followed from the last to the first.
+        foreach (var transaction in lines.OfType<WalDumpLine.Found>().Select(found => found.Transaction)
+            .Where(one => one.Lost.Count > 0 && one.Made.Count > 0).Reverse())
+        {
+            await names.PrepareAsync(transaction.Lost, cancellation).ConfigureAwait(false);
+            LearnFromCompression(transaction);
+        }
     }
 
-    /// <summary>The table that had this file until it was rewritten; null if the WAL does not tell.</summary>
+    /// <summary>The relation that had this file until it was rewritten; null if the WAL does not tell.</summary>
     public PgRelation? FormerOwnerOf(RelationFile file) => _oldFiles.GetValueOrDefault(file);
 
     /// <summary>The table whose partition or chunk has or had this file; null if there is none.</summary>
-    public PgRelation? Of(RelationFile file) => (names.Find(file) ?? names.Find(file.Database, file.Number)) switch
+    public PgRelation? Of(RelationFile file) => OwnerOf(file) switch
     {
-        null => Former(file.Database, file.Number),
-        { Parent: 0 } => null,
-        var partition => names.Root(file.Database, partition.Parent),
+        { Parent: not 0 } partition => names.Root(file.Database, partition.Parent),
+        _ when InCatalog(file) is null => Former(file.Database, file.Number),
+        _ => null,
     };
 
     /// <summary>Whether all tables that a transaction created or dropped were partitions or chunks.</summary>
@@ -62,6 +70,36 @@ internal sealed class PartitionParents(RelationNames names)
 
     /// <summary>The one table that a transaction's relations belong to, by their OIDs; null if not known.</summary>
     public PgRelation? OnlyRootOf(uint xid) => _onlyRoots.GetValueOrDefault(xid);
+
+    private PgRelation? InCatalog(RelationFile file) => names.Find(file) ?? names.Find(file.Database, file.Number);
+
+    private PgRelation? OwnerOf(RelationFile file) => InCatalog(file) ?? FormerOwnerOf(file);
+
+    // A compression truncates the chunk, with its TOAST table and its indexes. The commit lists their old files in the
+    // reverse order of the new ones (RelationDropStorage). The other new files are those of the compressed table. A
+    // full recompression has dropped as many before. A wrong name is worse than none, so the numbers must agree.
+    private void LearnFromCompression(DumpedTransaction transaction)
+    {
+        var made = transaction.Made.Select(one => one.File).ToList();
+        var sizes = transaction.Changed
+            .FirstOrDefault(rows => names.Find(rows.File)?.FullName == PartitionUpkeep.Sizes);
+        var successors = sizes switch
+        {
+            { Inserted: > 0, Deleted: 0 } => made.FindAll(IsRenewal),
+            { Inserted: 1, Deleted: 1 } => made,
+            _ => [],
+        };
+        if (successors.Count == transaction.Lost.Count)
+        {
+            var pairs = transaction.Lost.Reverse().Zip(successors);
+            foreach (var (old, next) in pairs.Where(pair => IsRenewal(pair.Second)))
+            {
+                _oldFiles.TryAdd(old, OwnerOf(next)!);
+            }
+        }
+
+        bool IsRenewal(RelationFile file) => OwnerOf(file) is { } owner && owner.Oid != file.Number;
+    }
 
     private PgRelation? Former(uint database, uint number) =>
         _parents.TryGetValue((database, number), out var parent) ? names.Root(database, parent) : null;

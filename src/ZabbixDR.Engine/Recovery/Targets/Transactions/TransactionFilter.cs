@@ -17,8 +17,10 @@ internal sealed class TransactionFilter(TransactionSearch search)
         {
             var (numbers, again) =
                 (nameless.Select(one => $"{one.Xid}"), $"Find-PgRecoveryTarget -After '{search.After:u}'");
-            var (which, advice) = nameless.TrueForAll(one => one.IsDestructive)
-                ? ("dropped", $"To list the drops: {again} | Where-Object IsDestructive")
+            var areDrops =
+                nameless.TrueForAll(one => one is { IsDestructive: true, Housekeeping: PgHousekeeping.None });
+            var (which, advice) = areDrops
+                ? ("dropped", $"To list the drops: {again} -ExcludeHousekeeping | Where-Object IsDestructive")
                 : ("dropped or rewritten", $"To see them: {again}{(search.All ? " -All" : "")}");
             var warning = $"Some {which} relations have no name any more, so -Table does not find them. "
                 + $"Transactions left out for this reason: {NameList.Of(numbers, most: 5)}. {advice}";
@@ -95,8 +97,9 @@ internal sealed class TransactionFilter(TransactionSearch search)
     private static bool IsHosts(PgRelationChange change, ZabbixTables? tables) =>
         change is { Deleted: > 0 } && tables?.NameOf(change) == "hosts";
 
-    // The indexes of a dropped partition have no name either, and say nothing more.
+    // The indexes of a dropped partition have no name either, and say nothing more. A compression has lost no row.
     private static bool HasNameless(PgWalTransaction transaction) =>
         transaction.Changes.Any(change => change.Table == change.File) && !IsUndo(transaction)
+        && transaction.Housekeeping != PgHousekeeping.Compression
         && (transaction.Housekeeping == PgHousekeeping.None || transaction.Changes.All(one => one.Parent is null));
 }

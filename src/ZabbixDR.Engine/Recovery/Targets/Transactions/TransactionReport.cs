@@ -28,16 +28,15 @@ internal sealed class TransactionReport
             .ThenByDescending(change => change.Deleted)
             .ThenByDescending(change => change.Updated + change.Inserted)
             .ThenBy(change => change.Relation, StringComparer.Ordinal).ToList();
-        var types = dumped.Changed.Where(rows => rows.File.Number == RelationFile.Types).Sum(rows => rows.Deleted);
-        var compresses = dumped.Changed.Any(rows => rows.Inserted > 0 && names.Find(rows.File)?.IsCompressed is true);
-        var upkeep = PartitionUpkeep.Of(
-            changes, types / RelationFile.TypesOfTable, parents.AreAllOf(dumped.Xid), compresses);
+        var upkeep = new PartitionUpkeep(dumped, changes, names).Classify(parents.AreAllOf(dumped.Xid));
 
         // Compression gives a chunk a new file, whose number is not its OID.
-        if (upkeep == PgHousekeeping.Retention && changes.TrueForAll(change => change.Parent is null)
-            && parents.OnlyRootOf(dumped.Xid)?.FullName is { } root)
+        if (upkeep != PgHousekeeping.None && changes.TrueForAll(change => change.Parent is null)
+            && parents.OnlyRootOf(dumped.Xid) is { } root)
         {
-            changes = changes.ConvertAll(one => one.Fate == PgRelationFate.Dropped ? one with { Parent = root } : one);
+            changes = changes.ConvertAll(one => one.Fate == PgRelationFate.Dropped
+                ? one with { Parent = root.FullName, IsChunk = root.IsHypertable }
+                : one);
         }
 
         return new PgWalTransaction
@@ -92,14 +91,11 @@ internal sealed class TransactionReport
     // The table may have got a new file since this transaction.
     private PgRelationChange OfRows(RelationFile file) =>
         _names.Find(file) is null && !_dumped.Lost.Contains(file) && _parents.FormerOwnerOf(file) is { } table
-            ? Of(file) with
-            {
-                Relation = table.FullName,
-                Parent = table.Parent == 0 ? null : _names.Root(file.Database, table.Parent)?.FullName,
-            }
+            ? Of(file) with { Relation = table.FullName }
             : Of(file);
 
-    private bool MayHaveRows(RelationFile file) => _names.Find(file) is not { HasRows: false };
+    private bool MayHaveRows(RelationFile file) =>
+        (_names.Find(file) ?? _parents.FormerOwnerOf(file)) is not { HasRows: false };
 
     private void AddFates()
     {
@@ -151,6 +147,8 @@ internal sealed class TransactionReport
     {
         Relation = _names.Find(file)?.FullName ?? $"{file}",
         Parent = _parents.Of(file)?.FullName,
+        IsChunk = _parents.Of(file)?.IsHypertable is true,
+        IsCompressed = _names.Find(file)?.IsCompressed is true,
         Database = _names.Database(file),
         File = $"{file}",
     };

@@ -61,6 +61,12 @@ function begunBefore(xid,  distance) {
     if (distance < -2147483648) distance += 4294967296
     return distance < 0
 }
+# A rewrite creates its file for a transient relation, whose OID is the number of the file. That tells VACUUM FULL from
+# TRUNCATE also if there is no page to copy, as in a hypertable itself or in a compressed chunk.
+function isOfNewRelation(file, text,  part) {
+    split(file, part, "/")
+    return index(section(text, "inval msgs") " ", " relcache " part[3] " ")
+}
 function tell(xid, lsn, text, time,  list, count, i, file, own, lost, created, changes, dead, most) {
     count = split(made[xid], list, " ")
     for (i = 1; i <= count; i++) own[list[i]] = 1
@@ -71,7 +77,7 @@ function tell(xid, lsn, text, time,  list, count, i, file, own, lost, created, c
         else if (file != "") lost = lost " " file
     }
     count = split(made[xid], list, " ")
-    for (i = 1; i <= count; i++) if (list[i] in own) created = created " " list[i] ((list[i] in filled) ? "+" : "")
+    for (i = 1; i <= count; i++) if (list[i] in own) created = created " " list[i] ((list[i] in filled) || (lost != "" && isOfNewRelation(list[i], text)) ? "+" : "")
     count = split(touched[xid], list, " ")
     for (i = 1; i <= count; i++) {
         file = list[i]

@@ -26,13 +26,14 @@ public sealed class PartitionTests
             new(23004, 1663, 23004, 'r', Catalog, "hypertable"),
         ],
         [new(1, "public.history", 2), new(2, $"{Internal}._compressed_hypertable_2", null)],
+        [],
         [new(21000, null), new(21001, 21002)]);
 
     [Theory]
     [InlineData("20001:0:0:5 20002:0:0:7", "deleted 12 rows of public.days")]
     [InlineData("21501:0:0:5", "deleted 5 rows of public.history")]
     [InlineData("21001:0:0:5", "deleted 5 rows of public.history")]
-    [InlineData("22001:0:0:2 21002:0:0:1", "deleted 3 rows of public.history")]
+    [InlineData("22001:0:0:2 21002:0:0:1", "deleted 3 compressed batches of public.history")]
     public async Task Rows_count_for_the_parent(string rows, string expected) =>
         Assert.Equal(expected, (await TellAsync("", "", rows)).Summary);
 
@@ -43,8 +44,8 @@ public sealed class PartitionTests
 
     [Theory]
     [InlineData("a partition", "30000 30001", "30000 30001 20000", 2, 1, "", "dropped partitions of public.days")]
-    [InlineData("chunks", "30000 30005", "30000 30005", 2, 2, "23001:0:0:2", "dropped partitions of public.history")]
-    [InlineData("an unknown chunk", "31000", "31000", 1, 1, "23001:0:0:1", "dropped partitions of an unknown table")]
+    [InlineData("chunks", "30000 30005", "30000 30005", 2, 2, "23001:0:0:2", "dropped chunks of public.history")]
+    [InlineData("an unknown chunk", "31000", "31000", 1, 1, "23001:0:0:1", "dropped chunks of an unknown table")]
     [InlineData("a partition and a table", "31000 31001 31002", "31000 31001 31002 20000", 2, 2, "", null)]
     [InlineData("a hypertable", "31000 31001", "31000 31001", 1, 2, "23001:0:0:2 23004:0:0:1", null)]
     [InlineData("a partition, and rows elsewhere", "31000 31001", "31000 20000", 2, 1, "32000:0:0:4", null)]
@@ -80,7 +81,7 @@ public sealed class PartitionTests
 
         var told = await TellAsync("30500 30600", "", "1259:0:0:4 1247:0:0:4 23001:0:0:1 23002:0:0:1", lines);
 
-        Assert.Equal("[retention] dropped partitions of public.history", told.Summary);
+        Assert.Equal("[retention] dropped chunks of public.history", told.Summary);
         Assert.Equal([30500u, 30600u], DeletedValues.DroppedChunks(told, new("zabbix", "public")));
     }
 

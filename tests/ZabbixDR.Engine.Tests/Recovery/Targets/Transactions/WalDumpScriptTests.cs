@@ -91,6 +91,19 @@ public sealed class WalDumpScriptTests : IDisposable
         Assert.True(all.Count > 5);
     }
 
+    // A hypertable itself has no page, and neither has a compressed chunk.
+    [Fact]
+    public async Task A_rewrite_that_copies_no_page_is_no_truncation()
+    {
+        var search = new TransactionSearch(DateTimeOffset.UnixEpoch, DateTimeOffset.MaxValue.AddYears(-1));
+
+        var lines = await RunAsync(search, without: "desc: FPI ");
+
+        var renewals = lines.OfType<WalDumpLine.Found>().Select(line => line.Transaction)
+            .Where(one => one.Made.Count > 0).Select(one => Assert.Single(one.Made).IsFilled);
+        Assert.Equal([false, true], renewals);
+    }
+
     [Fact]
     public async Task What_may_have_begun_before_is_told()
     {
@@ -137,11 +150,12 @@ public sealed class WalDumpScriptTests : IDisposable
     private static string Recorded(string file) =>
         Path.Combine(AppContext.BaseDirectory, "Recovery", "Targets", "Transactions", "Recorded", file);
 
-    private async Task<IReadOnlyList<WalDumpLine>> RunAsync(TransactionSearch search, long first = 0x63)
+    private async Task<IReadOnlyList<WalDumpLine>> RunAsync(
+        TransactionSearch search, long first = 0x63, string without = "^$")
     {
         // The recording is of one segment, so the records of its second file get positions in the next one.
-        const string Fetch = """sed "s,lsn: 0/63,lsn: 0/${1#"${1%??}"}," "$0/$1.txt" >"$2" """;
-        var command = Command(search, ["sh", "-c", Fetch, Path.GetDirectoryName(Recorded("xids.txt"))!], first);
+        var fetch = $$"""sed "/{{without}}/d; s,lsn: 0/63,lsn: 0/${1#"${1%??}"}," "$0/$1.txt" >"$2" """;
+        var command = Command(search, ["sh", "-c", fetch, Path.GetDirectoryName(Recorded("xids.txt"))!], first);
         var result = await LocalNode.Here().RunAsync(command, CancellationToken.None);
         Assert.True(result.ExitCode == 0, result.Error);
         Assert.Equal("", result.Error);

@@ -74,7 +74,8 @@ public sealed class ZabbixTransactionTests
 
         Assert.Empty(found);
         Assert.EndsWith(
-            "7. To list the drops: Find-PgRecoveryTarget -After '2026-03-14 02:00:00Z' | Where-Object IsDestructive",
+            "7. To list the drops: Find-PgRecoveryTarget -After '2026-03-14 02:00:00Z' -ExcludeHousekeeping "
+                + "| Where-Object IsDestructive",
             Assert.Single(warnings, one => one.IsWarning).Text,
             StringComparison.Ordinal);
     }
