@@ -23,6 +23,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>The work of Zabbix's housekeeper, the compression of chunks and the retention of chunks and partitions are
 /// marked, and -ExcludeHousekeeping leaves them out. The WAL does not say who made a change: a partition that was
 /// dropped by hand is marked as retention too. Chunks and partitions count for their parent table.</para>
+/// <para>If the results go straight to the screen, compression is only counted. A pipeline, a variable, a file and a
+/// script receive all transactions, so add | Format-Table to see them.</para>
 /// <para>To undo a transaction, pipe it into Undo-ZabbixChange or Restore-ZabbixHost, or with -Exclusive into
 /// Restore-PgPointInTime or Restore-PgTable.</para>
 /// <para>WAL contains the numbers of files, not names. The names are from the primary's current catalogue. A relation
@@ -176,6 +178,7 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
     {
         var now = DateTimeOffset.UtcNow;
         var before = Before is null ? now : TargetTime.ParseOrAge(Before, TimeZone, now);
+        var results = new FoundTransactions(this);
         var search = new TransactionSearch(TargetTime.ParseOrAge(After, TimeZone, now), before)
         {
             All = All,
@@ -193,10 +196,9 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
             Timeline = Timeline,
             NamesFrom = NamesFrom,
             TimeLimit = Timeout,
-            Early = EarlyOutput<PgWalTransaction>(),
+            Early = EarlyOutput<PgWalTransaction>(results.Write),
         };
         using var progress = Progress("Looking for transactions in the archived WAL");
-        var found = await FindTransactions.RunAsync(Deployment, search, progress, Messages(), cancellation);
-        WriteObject(found, enumerateCollection: true);
+        results.Finish(await FindTransactions.RunAsync(Deployment, search, progress, Messages(), cancellation));
     }
 }

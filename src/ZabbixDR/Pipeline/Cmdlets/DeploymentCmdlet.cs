@@ -52,10 +52,8 @@ public abstract class DeploymentCmdlet : AsyncCmdlet
     /// Writes results while the command still works. It is null unless the command was typed without a pipeline: a
     /// later command, also one behind a function, could start a restore meanwhile.
     /// </summary>
-    private protected IProgress<T>? EarlyOutput<T>() =>
-        MyInvocation is { CommandOrigin: CommandOrigin.Runspace, PipelineLength: 1 }
-            ? new Progress<T>(one => WriteObject(one))
-            : null;
+    private protected IProgress<T>? EarlyOutput<T>(Action<T> write) =>
+        MyInvocation is { CommandOrigin: CommandOrigin.Runspace, PipelineLength: 1 } ? new Progress<T>(write) : null;
 
     /// <summary>
     /// Says once that a rebuild would undo this command's change. It is no warning, because that would end a script

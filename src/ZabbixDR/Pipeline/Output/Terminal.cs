@@ -15,6 +15,17 @@ internal static class Terminal
     /// <summary>True if a person reads the host's lines. A log keeps each message on one line.</summary>
     public static bool IsScreen(PSHost? host) => !Console.IsOutputRedirected && WindowOf(host) is not null;
 
+    /// <summary>
+    /// True if nothing can receive a command's results but its host: it is the first word of what was typed, and has no
+    /// pipeline, redirection or -OutVariable. An assignment or a parenthesis would come before it.
+    /// </summary>
+    public static bool IsTypedAlone(InvocationInfo call) =>
+        call is { CommandOrigin: CommandOrigin.Runspace, PipelineLength: 1, ScriptLineNumber: 1 }
+        && string.IsNullOrEmpty(call.ScriptName)
+        && call.Line.AsSpan(0, call.OffsetInLine - 1).IsWhiteSpace()
+        && !call.Line.AsSpan().ContainsAny(">\n")
+        && !call.BoundParameters.ContainsKey("OutVariable");
+
     /// <summary>The width of the screen; <see cref="int.MaxValue"/> for a log.</summary>
     public static int ColumnsOf(PSHost? host) => IsScreen(host) ? SizeOf(host).Width : int.MaxValue;
 
