@@ -1,6 +1,6 @@
 -- Sets psql's variable parts to the OIDs of some tables and of all that hold their rows: partitions, chunks, and tables
 -- with compressed rows. It reads only catalogs, and needs no privilege on the tables or their schemas.
--- Variable of psql: wanted, a condition on pg_class.
+-- It also sets part_links, a query for each parent with its child. Variable of psql: wanted, a condition on pg_class.
 --
 -- Only TimescaleDB's catalog links a chunk to its compressed rows: the chunk's own row up to 2.28, and its compression
 -- settings from 2.19 on.

@@ -108,7 +108,7 @@ internal sealed class DescribeChanges(ZabbixWriter writer, UndoOptions options, 
                 ValueSelection.Of(cleared.Select(item => item.Entry.ResourceId ?? 0)) with { Tables = tables },
             _ when unnamed.Count > 0 && deleted.Count == 0 => ValueSelection.DeletedFrom(unnamed),
             _ when deleted.Count > 0 && (unnamed.Count > 0 || !HasConfiguration(one)) =>
-                ValueSelection.Deleted(deleted.Sum(change => change.Deleted)) with
+                ValueSelection.Deleted(DeletedValues.AtLeast(deleted)) with
                 {
                     Tables = tables,
                     IsOfUnnamedFiles = unnamed.Count > 0,

@@ -19,6 +19,13 @@ internal static class DeletedValues
     ];
 
     /// <summary>
+    /// The least number of values that a copy must have for these changes. To delete a part of a compressed batch,
+    /// TimescaleDB deletes the batch and then some of its rows, so the two counts must not be added.
+    /// </summary>
+    public static long AtLeast(IEnumerable<PgRelationChange> deleted) =>
+        deleted.GroupBy(change => change.IsCompressed).Max(same => same.Sum(change => change.Deleted));
+
+    /// <summary>
     /// The files without a name from which a transaction has deleted rows. VACUUM FULL, pg_repack and compression give
     /// a table a new file, so only the catalog of a copy can tell whether the old one had values.
     /// </summary>

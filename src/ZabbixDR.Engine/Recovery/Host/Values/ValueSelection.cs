@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Host.Values;
@@ -7,8 +8,9 @@ namespace ZabbixDR.Engine.Recovery.Host.Values;
 /// <param name="Choice">A script that sets psql's variable <c>items</c> for read-values.sql.</param>
 internal sealed record ValueSelection(string Choice)
 {
-    private static readonly string s_read =
-        EmbeddedText.Read("read-values.sql").Replace("@ratios@", ValueTables.RatioScript, StringComparison.Ordinal);
+    private static readonly string s_read = EmbeddedText.Read("read-values.sql")
+        .Replace("@parts@", Hypertables.Parts, StringComparison.Ordinal)
+        .Replace("@ratios@", ValueTables.RatioScript, StringComparison.Ordinal);
 
     /// <summary>The ids of the items whose values are all read, with commas; null for another selection.</summary>
     public string? Items { get; private init; }
@@ -16,7 +18,7 @@ internal sealed record ValueSelection(string Choice)
     /// <summary>The only tables that can lack values; null if any can.</summary>
     public IReadOnlyCollection<string>? Tables { get; init; }
 
-    /// <summary>The number of rows that the WAL shows as deleted, if exactly these are read.</summary>
+    /// <summary>The least number of values that the WAL shows as deleted, if the deleted rows are read.</summary>
     public long? DeletedRows { get; private init; }
 
     /// <summary>Whether a chunk that is gone is made again. Otherwise retention has had the last word.</summary>

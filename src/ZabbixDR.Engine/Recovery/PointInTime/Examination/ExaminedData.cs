@@ -101,8 +101,8 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
         .. Findings.Listing(
             "subscriptions", "subscriptions that go on without the changes since the target:", Subscriptions),
         .. Findings.Listing(
-            "locked",
-            "examined when the recovery has ended, because a transaction that is left out locks them until then:",
+            "unread",
+            "not examined until the recovery has ended, because a transaction that is left out locks them:",
             Then.Zabbix.Locked),
         .. Findings.Listing(
             "unread",
