@@ -13,4 +13,7 @@ internal static class Hypertables
     /// selects. It prints nothing.
     /// </summary>
     public static readonly string Parts = EmbeddedText.Read("find-parts.sql");
+
+    /// <summary>Makes a session see compressed rows, whatever the server's settings are. It prints nothing.</summary>
+    public static readonly string UseCompression = EmbeddedText.Read("use-compression.sql");
 }

@@ -3,13 +3,16 @@
 -- Variables of psql: schema, Zabbix's schema; those of list-hypertables.sql and find-compression-ratios.sql.
 
 -- A policy with compress_created_before leaves a chunk that was just made again alone. Zabbix gives TimescaleDB the
--- Unix time as the present. That function is the owner's, so it is not called.
+-- Unix time as the present. That function is the owner's, so it is not called. Before 2.14, compress_chunk leaves a
+-- chunk alone that has compressed rows.
 SELECT '{}' AS policies, current_setting('timescaledb.license', true) IS NOT DISTINCT FROM 'timescale'
     AND to_regclass('timescaledb_information.jobs') IS NOT NULL AS may_compress \gset
 \if :may_compress
 SELECT coalesce(jsonb_object_agg(hypertable_name, jsonb_build_object(
     'Before', extract(epoch FROM now())::bigint - (config->>'compress_after')::bigint, 'Interval', integer_interval,
-    'Recompresses', coalesce((config->>'recompress')::bool, TRUE))), '{}') AS policies
+    'Recompresses', coalesce((config->>'recompress')::bool, TRUE) AND EXISTS (
+        SELECT FROM pg_extension WHERE extname = 'timescaledb' AND extversion !~ '^2[.](\d|1[0-3])[.]'))), '{}')
+    AS policies
 FROM timescaledb_information.jobs JOIN timescaledb_information.dimensions USING (hypertable_schema, hypertable_name)
 WHERE hypertable_schema = :'schema' AND proc_name = 'policy_compression' AND scheduled
     AND config->>'compress_after' ~ '^\d+$' AND dimension_number = 1 AND column_name = 'clock' \gset

@@ -108,7 +108,8 @@ internal sealed class SampleChange(PlainPostgres postgres, PostgresSettings live
     public async Task<string[]> WarnOfExpiryAsync(int days)
     {
         var (schema, expired) = (await SchemaAsync(), new ExpiredValues(new("history_uint", [], false, null)));
-        expired.Add([101, 102], (int)DateTimeOffset.UtcNow.AddDays(-days).ToUnixTimeSeconds());
+        var clock = (int)DateTimeOffset.UtcNow.AddDays(-days).ToUnixTimeSeconds();
+        expired.Add(new() { [101] = clock, [102] = clock });
         return await expired.WarnAsync(new OwnerQuery(postgres.Node, live, schema).SelectAsync, schema, default);
     }
 

@@ -70,16 +70,18 @@ internal sealed record CopyPlan(
         // like a stall. Any copy would fail at a damaged segment after its target.
         var postgres = deployment.Topology.Postgres!;
         string[] prefetch = postgres.Version >= FirstWithPrefetch ? ["recovery_prefetch=off"] : [];
+
+        // The copy sorts the values that it prints. Its unit protects the disk.
+        string[] common = ["fsync=off", "temp_file_limit=-1", .. prefetch];
         if (!IsStandby)
         {
             var fetch = commands.FetchBeside(Path.Set.Repository, scratch.DataDirectory, scratch.LockDirectory);
-            return Unit.Server(
-                deployment, [.. StandaloneSettings.ForDrill, "fsync=off", $"restore_command={fetch}", .. prefetch]);
+            return Unit.Server(deployment, [.. StandaloneSettings.ForDrill, $"restore_command={fetch}", .. common]);
         }
 
         var gate = commands.FetchThrough(
             ["sh", $"{scratch.Directory}/wal-gate.sh", scratch.Directory], Path.Set.Repository, scratch);
-        string[] own = ["fsync=off", "wal_retrieve_retry_interval=30ms", $"restore_command={gate}", .. prefetch];
+        string[] own = ["wal_retrieve_retry_interval=30ms", $"restore_command={gate}", .. common];
         return Unit.Server(deployment, [.. StandaloneSettings.ForStandby(postgres), .. own]);
     }
 

@@ -26,5 +26,6 @@ internal static class OwnerFunctions
     public static string ReadWith(string name) => EmbeddedText.Read(name)
         .Replace("@refuse-functions@", Refusal, StringComparison.Ordinal)
         .Replace("@refuse-chunk-functions@", ChunkRefusal, StringComparison.Ordinal)
+        .Replace("@invalidate-aggregates@", EmbeddedText.Read("invalidate-aggregates.sql"), StringComparison.Ordinal)
         .Replace("@restricted-call@", EmbeddedText.Read("restricted-call.sql"), StringComparison.Ordinal);
 }

@@ -46,7 +46,7 @@ public sealed class ValueReaderTests
         {
             Assert.DoesNotContain(
                 rows[..done],
-                row => slice.Items.Contains(row.Item) && row.Clock >= slice.Earliest && row.Clock <= slice.Latest);
+                row => slice.Items.ContainsKey(row.Item) && row.Clock >= slice.Earliest && row.Clock <= slice.Latest);
             Assert.InRange(slice.Rows, 1, 2 * size);
             Assert.InRange(slice.Latest - slice.Earliest, 0, 10 * Day);
             done += slice.Rows;

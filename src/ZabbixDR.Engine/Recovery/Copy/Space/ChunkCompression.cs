@@ -20,7 +20,9 @@ internal sealed class ChunkCompression(
     IProgress<OperationMessage>? messages)
 {
     private static readonly string s_list = EmbeddedText.Read("list-complete-chunks.sql");
-    private static readonly string s_compress = OwnerFunctions.ReadWith("compress-chunk.sql");
+    private static readonly string s_compress =
+        Hypertables.UseCompression + OwnerFunctions.ReadWith("compress-chunk.sql");
+
     private static readonly TimeSpan s_limit = TimeSpan.FromHours(12);
 
     private readonly HashSet<long> _failed = [];
@@ -74,8 +76,9 @@ internal sealed class ChunkCompression(
     // Returns why the chunk was not compressed, or null.
     private async Task<string?> CompressAsync(Chunk chunk, double ratio, CancellationToken cancellation)
     {
-        // The ratio is of the rows with their indexes, which take about as much again.
-        var compressed = (long)(chunk.Bytes * Math.Min(2 * ratio, 1));
+        // The ratio is of the rows with their indexes, which take about as much again. The compressed rows that the
+        // chunk has already may all be written anew.
+        var compressed = (long)(chunk.Bytes * Math.Min(2 * ratio, 1)) + chunk.Compressed;
         var need = new DiskNeed(compressed, compressed) { Temporary = chunk.Bytes };
         if (DiskGuard.Lacking(await guard.MeasureAsync(need, cancellation).ConfigureAwait(false)) is [var disk, ..])
         {
@@ -84,9 +87,13 @@ internal sealed class ChunkCompression(
 
         var psql = new Psql(server) { Variables = [("chunk", $"{chunk.Oid}")] }
             .WithScript("the compression of a chunk", s_compress, s_limit);
-        var (_, failure) = await DrException.TryAsync(() => psql.RunAsync(primary, cancellation)).ConfigureAwait(false);
-        return failure?.Finding;
+        var (result, failure) = await DrException.TryAsync(() => psql.RunAsync(primary, cancellation))
+            .ConfigureAwait(false);
+
+        // A recompression that meets a concurrent change gives up with a warning. Other warnings are only advice.
+        return failure?.Finding
+            ?? Psql.Warnings(result!).FirstOrDefault(text => text.Contains("skipping", StringComparison.Ordinal));
     }
 
-    private sealed record Chunk(long Oid, string Name, long Bytes);
+    private sealed record Chunk(long Oid, string Name, long Bytes, long Compressed);
 }

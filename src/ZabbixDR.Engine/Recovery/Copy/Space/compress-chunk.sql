@@ -12,6 +12,6 @@ FROM pg_class, pg_extension WHERE pg_class.oid = :chunk AND extname = 'timescale
 COMMIT;
 
 -- If the chunk had compressed rows already, the new ones are only deleted from it, which frees no space.
-SELECT format('VACUUM %s', oid::regclass),
-    CASE WHEN pg_indexes_size(oid) > pg_size_bytes('1MB') THEN format('REINDEX TABLE %s', oid::regclass) END
-FROM pg_class WHERE oid = :chunk AND pg_relation_size(oid) > 0 \gexec
+SELECT format('VACUUM %s', :chunk::regclass) WHERE pg_relation_size(:chunk) > 0 \gexec
+SELECT format('REINDEX TABLE %s', :chunk::regclass)
+WHERE pg_relation_size(:chunk) = 0 AND pg_indexes_size(:chunk) > pg_size_bytes('1MB') \gexec

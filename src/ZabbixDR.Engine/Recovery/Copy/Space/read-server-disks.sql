@@ -14,6 +14,10 @@ WITH RECURSIVE parts (oid) AS (
 ), temporary AS (
     SELECT path FROM places WHERE quote_ident(spcname)
         = ANY (regexp_split_to_array(current_setting('temp_tablespaces'), '\s*,\s*'))
+), held (bytes) AS (
+    -- What the slot of an absent standby may hold. It is negative if there is no limit.
+    SELECT pg_size_bytes(current_setting('max_slot_wal_keep_size'))
+    WHERE EXISTS (SELECT FROM pg_replication_slots WHERE NOT active AND restart_lsn IS NOT NULL)
 ), backlog (bytes) AS (
     SELECT count(*) * pg_size_bytes(current_setting('wal_segment_size'))
     FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'
@@ -28,9 +32,9 @@ SELECT json_build_object(
 
     -- Checkpoints recycle the WAL, unless a failing archiver or the slot of an absent standby holds it.
     'WalGrowth', CASE WHEN pg_is_in_recovery() OR NOT (
-        EXISTS (SELECT FROM pg_replication_slots WHERE NOT active AND restart_lsn IS NOT NULL)
+        EXISTS (SELECT FROM held WHERE bytes < 0)
         OR EXISTS (SELECT FROM pg_stat_archiver
             WHERE bytes > 0 AND last_failed_time > coalesce(last_archived_time, '-infinity')))
     THEN pg_size_bytes(current_setting('max_wal_size')) + pg_size_bytes(current_setting('wal_keep_size'))
-        - (SELECT sum(size)::bigint FROM pg_ls_waldir()) END)
+        + coalesce((SELECT bytes FROM held WHERE bytes > 0), 0) - (SELECT sum(size)::bigint FROM pg_ls_waldir()) END)
 FROM backlog;

@@ -11,9 +11,9 @@ internal sealed class ExpiredValues(ValueTable table)
 
     private readonly Dictionary<long, int> _newest = [];
 
-    public void Add(IEnumerable<long> items, int clock)
+    public void Add(Dictionary<long, int> newestOfItems)
     {
-        foreach (var item in items)
+        foreach (var (item, clock) in newestOfItems)
         {
             _newest[item] = Math.Max(_newest.GetValueOrDefault(item), clock);
         }

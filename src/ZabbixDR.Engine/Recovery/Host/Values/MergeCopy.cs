@@ -83,7 +83,9 @@ internal sealed class MergeCopy(UndoSource source, IChangingNode primary, Recove
     private async Task<(List<(int Day, long Bytes)> Days, CompressionPolicy? Policy)> CountAsync(
         IGrouping<ValueTable, Output> table, CancellationToken cancellation)
     {
-        var (missing, policy) = (new Dictionary<(UndoPart Part, int Day), long>(), table.Key.Compression);
+        var missing = new Dictionary<(UndoPart Part, int Day), long>();
+        var areChunksNew = table.All(one => one.Part.Values?.IsOfDrop is true);
+        var policy = areChunksNew || table.Key.Compression?.Recompresses is true ? table.Key.Compression : null;
         await MergeAsync(table, guard: null, Count, cancellation).ConfigureAwait(false);
 
         // Transactions that read the same items find the same values missing, so only the largest share counts.
@@ -107,8 +109,15 @@ internal sealed class MergeCopy(UndoSource source, IChangingNode primary, Recove
     {
         var expired = new ExpiredValues(table.Key);
         var readings = await MergeAsync(table, guard, CommittedAsync, cancellation).ConfigureAwait(false);
+
+        // If the last rows of an output were left out, no slice has ended it.
+        foreach (var reading in readings)
+        {
+            reading.CountFound();
+            await CompressAsync(reading, null, cancellation).ConfigureAwait(false);
+        }
+
         operation.Warn(await expired.WarnAsync(Writer.SelectAsync, Writer.Schema, cancellation).ConfigureAwait(false));
-        readings.ForEach(reading => reading.CountFound());
         operation.Warn(readings.Select(one => one.Reader.Warning).OfType<string>().Distinct());
         if (readings.SelectMany(one => one.Reader.MissingItems).Distinct().Select(id => $"{id}").ToList()
             is [_, ..] items)
@@ -122,17 +131,21 @@ internal sealed class MergeCopy(UndoSource source, IChangingNode primary, Recove
             reading.CountFound();
             reading.Output.Part.ValuesAdded += added;
             guard.Count(slice.BytesOf(added));
-            expired.Add(ChecksPeriods && added > 0 ? slice.Items : [], slice.Latest);
-            var (first, last) = reading.Times;
+            expired.Add(ChecksPeriods && added > 0 ? slice.Items : []);
+            var (first, last) = reading.Times ?? (slice.Earliest, slice.Latest);
             reading.Times = (Math.Min(first, slice.Earliest), Math.Max(last, slice.Latest));
-            if (slice.NextDay == slice.Last.Day || table.Key.Compression is not { } policy)
-            {
-                return Task.CompletedTask;
-            }
-
             var next = slice.NextDay > slice.Last.Day ? (long)slice.NextDay * CompressionPolicy.Day : (long?)null;
-            var known = table.Key with { Compression = reading.WithRatio(policy) };
-            return compression.RunAsync(known, reading.Times, next, stop);
+            return slice.NextDay == slice.Last.Day ? Task.CompletedTask : CompressAsync(reading, next, stop);
+        }
+
+        async Task CompressAsync(Reading reading, long? next, CancellationToken stop)
+        {
+            if (reading.Times is { } times)
+            {
+                var known = table.Key with { Compression = reading.WithRatio(table.Key.Compression) };
+                await compression.RunAsync(known, times, next, stop).ConfigureAwait(false);
+                reading.Times = next is null ? null : times;
+            }
         }
     }
 
@@ -169,7 +182,8 @@ internal sealed class MergeCopy(UndoSource source, IChangingNode primary, Recove
 
         public ValueReader Reader => reader;
 
-        public (long First, long Last) Times { get; set; } = (long.MaxValue, long.MinValue);
+        /// <summary>The times of the values whose chunks may still have to be compressed.</summary>
+        public (long First, long Last)? Times { get; set; }
 
         // Production knows no ratio if it has lost all compressed chunks.
         public CompressionPolicy? WithRatio(CompressionPolicy? policy) =>

@@ -1,4 +1,5 @@
 using System.Text;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Zabbix;
 
@@ -16,7 +17,7 @@ internal sealed class ValueMerge(CopyTransaction transaction, ZabbixSchema schem
     private const int FirstSlice = 2000, SmallestSlice = 10, LargestSlice = 200_000;
     private const double SliceSeconds = 0.5;
 
-    private static readonly string s_prepare = OwnerFunctions.ReadWith("prepare-values.sql");
+    private static readonly string s_prepare = Hypertables.UseCompression + OwnerFunctions.ReadWith("prepare-values.sql");
     private static readonly string s_merge = OwnerFunctions.ReadWith("merge-values.sql");
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
 
@@ -85,8 +86,8 @@ internal sealed class ValueMerge(CopyTransaction transaction, ZabbixSchema schem
         var script = For(s_merge).Replace("@same@", isSame, StringComparison.Ordinal)
             .Replace("@action@", OnlyCounts ? "SELECT" : "INSERT INTO %1$s SELECT *", StringComparison.Ordinal)
             .Split("@rows@");
-        var variables = $"\\set items {{{string.Join(',', slice.Items)}}}\n\\set writes {!OnlyCounts}\n"
-            + FormattableString.Invariant($"\\set first {slice.Earliest}\n\\set last {slice.Latest}\n");
+        var variables = $"\\set items {{{string.Join(',', slice.Items.Keys)}}}\n\\set writes {!OnlyCounts}\n"
+            + FormattableString.Invariant($"\\set first {slice.Earliest}\n\\set next {slice.Latest + 1L}\n");
         ReadOnlyMemory<byte>[] message =
             [Encoding.UTF8.GetBytes(variables + script[0]), slice.Text, Encoding.UTF8.GetBytes(script[1])];
         var answer = (await transaction.AskAsync<Answer>(message, cancellation).ConfigureAwait(false))[^1];

@@ -8,7 +8,7 @@ namespace ZabbixDR.Engine.Recovery.Host.Values;
 /// <param name="Choice">A script that sets psql's variable <c>items</c> for read-values.sql.</param>
 internal sealed record ValueSelection(string Choice)
 {
-    private static readonly string s_read = EmbeddedText.Read("read-values.sql")
+    private static readonly string s_read = Hypertables.UseCompression + EmbeddedText.Read("read-values.sql")
         .Replace("@parts@", Hypertables.Parts, StringComparison.Ordinal)
         .Replace("@ratios@", ValueTables.RatioScript, StringComparison.Ordinal);
 

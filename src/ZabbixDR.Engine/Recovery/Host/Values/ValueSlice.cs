@@ -18,7 +18,8 @@ internal sealed class ValueSlice((int Day, long Item)? previous)
 
     public int Rows { get; private set; }
 
-    public HashSet<long> Items { get; } = [];
+    /// <summary>Its items, each with the time of its last row.</summary>
+    public Dictionary<long, int> Items { get; } = [];
 
     public int Earliest { get; private set; } = int.MaxValue;
 
@@ -57,11 +58,7 @@ internal sealed class ValueSlice((int Day, long Item)? previous)
     public void Add(ReadOnlySpan<byte> row, long item, int clock)
     {
         _text.Write(row);
-        if (Rows == 0 || item != Last.Item)
-        {
-            Items.Add(item);
-        }
-
+        Items[item] = clock;
         Last = (DayOf(clock), item);
         _first = Rows++ == 0 ? Last : _first;
         (Earliest, Latest) = (Math.Min(Earliest, clock), Math.Max(Latest, clock));

@@ -26,12 +26,10 @@ SELECT coalesce(jsonb_object_agg(part, items), '{}') AS whole
 FROM (SELECT part, array_agg(DISTINCT itemid)::text FROM (:batches) batches (part, itemid) GROUP BY 1) one (part, items)
 \gset
 
--- If one of these settings is off, or with another edition, some versions return no row of a compressed chunk, and no
--- error.
-SELECT format('SET %s = on', name) FROM pg_settings
-WHERE name ~ '^timescaledb[.]enable_(transparent_decompression|columnarscan|optimizations)$' \gexec
+-- Up to 2.26, such a server returns no row of a compressed chunk, and no error.
 SELECT 'DO $$BEGIN RAISE ''the edition or the settings of TimescaleDB here cannot read compressed chunks''; END$$'
-WHERE (:'whole' <> '{}' OR :is_drop) AND :'compressed' <> '{}'
+WHERE (:'whole' <> '{}' OR :is_drop)
+    AND EXISTS (SELECT FROM pg_class WHERE oid = ANY (:'compressed'::oid[]) AND relname !~ '^_compressed_hypertable_')
     AND (current_setting('timescaledb.license', true) IS DISTINCT FROM 'timescale'
         OR current_setting('timescaledb.restoring', true) = 'on') \gexec
 SELECT format('DO $$BEGIN RAISE ''a chunk got a new file just before transaction %s: undo it alone''; END$$', :xid)

@@ -19,7 +19,9 @@ internal sealed class HistorySpace(
         var estimates = tables.Select(table =>
         {
             var days = missing.Where(one => one.Table == table.Name).Select(one => (one.Day, one.Bytes)).ToList();
-            return table.Compression?.Estimate(days) ?? (days.Sum(day => day.Bytes), 0);
+            return table.Compression is { Recompresses: true } policy
+                ? policy.Estimate(days)
+                : (Kept: days.Sum(day => day.Bytes), Waiting: 0);
         }).ToList();
         return DiskNeed.OfValues(
             missing.Sum(day => day.Bytes), estimates.Sum(one => one.Kept), estimates.Sum(one => one.Waiting));

@@ -10,7 +10,8 @@ exec 8<"$data"
 flock -w 10 8 || exit 9
 cd "$scripts"
 # shellcheck disable=SC2016 # The file's own shell expands them.
-echo 'exec psql -XAtq -v ON_ERROR_STOP=1 -d "$KEPT" -c "SET jit = off" -f "${1:-question.sql}"' >ask-kept
+echo 'exec psql -XAtq -v ON_ERROR_STOP=1 -d "$KEPT" -c "SET jit = off" -f use-compression.sql \
+    -f "${1:-question.sql}"' >ask-kept
 # The answer is the target of a link, which appears at once. The wait ends if this folder is removed.
 echo 'until readlink answer; do [ -e ask-kept ] || exit; sleep 0.05; done; rm answer' >await-answer
 

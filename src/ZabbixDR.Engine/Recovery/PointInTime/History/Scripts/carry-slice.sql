@@ -42,4 +42,5 @@ FROM slices JOIN value_tables USING (name) WHERE number = :slice \g question.sql
     \set rows :ROW_COUNT
 \endif
 INSERT INTO written VALUES (FALSE, :rows);
+@invalidate-aggregates@
 COMMIT;

@@ -25,4 +25,8 @@ SELECT itemid, clock, num, value_min, value_avg, value_max FROM :better better W
     SELECT FROM :"schema".:name there WHERE there.itemid = better.itemid AND there.clock = better.clock
         AND there.clock >= :first AND there.clock < :next OFFSET 0);
 INSERT INTO written SELECT TRUE, count(*) FROM :better;
+SELECT EXISTS (TABLE :better) AS has_trends \gset
+\if :has_trends
+@invalidate-aggregates@
+\endif
 DROP TABLE :better;
