@@ -23,7 +23,8 @@ public sealed record ZabbixChangeUndo
 
     /// <summary>
     /// The number of values and trends that the items had before the transaction; 0 if left out. For a deletion of
-    /// values it counts the deleted ones, and in a compressed chunk all values of their items.
+    /// values it counts the deleted ones, and in a compressed chunk all values of their items. After an error, it
+    /// counts only those that were compared before it.
     /// </summary>
     public required long Values { get; init; }
 

@@ -9,6 +9,10 @@ over() { case $(systemctl show --property=ActiveState --value -- "$1.service") i
 for old in "${scratch%/*}"/zabbixdr-drill-*; do
     id=${old##*/zabbixdr-drill-}
     if over "zabbixdr-$id-drill"; then remove "$old" "/var/lib/zabbixdr/server-$id" || echo "what is left of drill $id could not be removed"; fi
+    # A copy that a command reads waits for that command to end it, also if PowerShell was killed.
+    if [ -e "$old/read.sql" ] && is_old; then
+        echo "Another temporary copy takes disk space on $(uname -n). If no command uses it any more, run there: sudo systemctl stop zabbixdr-$id-drill.service"
+    fi
 done
 for old in /var/lib/zabbixdr/units/zabbixdr-*-drill; do
     if over "${old##*/}"; then remove "$old"; fi

@@ -88,6 +88,10 @@ public sealed class ZabbixUndo<T>
         {
             return HostErrors.ValuesNotRestored(failure);
         }
+        catch (DrException failure) when (HasAddedValues && !DiskGuard.HasStopped(failure))
+        {
+            throw failure.With("The values that were committed stay. A repeated command adds the rest.");
+        }
         finally
         {
             _elapsed += clock.Elapsed;

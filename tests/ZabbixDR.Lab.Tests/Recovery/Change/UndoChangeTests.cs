@@ -234,6 +234,7 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         Assert.InRange(committed, Rows - 50_000, Rows - 1);
         Assert.Equal((committed, committed), (partial.Values, partial.ValuesAdded));
         Assert.DoesNotContain("INSERT", failed.SingleError.Exception.Message, StringComparison.Ordinal);
+        Assert.Contains("A repeated command adds", failed.SingleError.Exception.Message, StringComparison.Ordinal);
 
         await QueryAsync("ALTER TABLE history_uint DROP CONSTRAINT late");
         await small.LeaveAsync(_leader, 15);

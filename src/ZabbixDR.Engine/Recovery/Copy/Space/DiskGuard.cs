@@ -100,6 +100,10 @@ internal sealed class DiskGuard(
         return slice + demands.Select(one => one.Spare / 10).Append(LargestAllowance).Min();
     }
 
+    /// <summary>Whether an error is one of the guard's own, which say how to continue.</summary>
+    public static bool HasStopped(DrException failure) =>
+        failure.Id is nameof(DiskSpaceMissing) or nameof(ArchiverTooSlow);
+
     public static List<DiskDemand> Lacking(IEnumerable<DiskDemand> demands) => [.. demands.Where(one => one.Spare < 0)];
 
     // A backlog that was there before must not stop a small write, so only its growth counts.

@@ -1,8 +1,10 @@
 -- Compresses a chunk as its owner, as the policy does. A superuser would have to lock the hypertable meanwhile.
 -- Variable of psql: chunk, its OID.
 
--- The chunk is truncated at the end. Its readers queue behind the wait for that lock.
-SET lock_timeout = '10s';
+-- The chunk is truncated at the end. Its readers queue behind the wait for that lock, so the wait is short. Autovacuum
+-- gives way after deadlock_timeout.
+SET lock_timeout = '2s';
+SET deadlock_timeout = '100ms';
 \set SHOW_CONTEXT never
 BEGIN;
 SELECT relowner::regrole AS owner, 'pg_catalog' AS path,

@@ -44,7 +44,7 @@ internal static class ChangeErrors
                     + $"{one.Found} were found in the tables of history and trends"),
                 most: 5),
             "For history and trends, repeat the command with -ValuesOnly, and name the items with -ItemId. For the "
-                + "rows of another table, use Restore-PgTable with -NewName.");
+                + "rows of another table, pipe the transaction into Restore-PgTable with -Exclusive and -NewName.");
 
     private static string WhyLeftOut(ZabbixChange change) => change.DeletedRows > 0
         ? $"it changed no configuration, and this undo does not restore the {change.DeletedRows} rows that it deleted"
