@@ -15,7 +15,7 @@ internal sealed class ValueMerge(CopyTransaction transaction, ZabbixSchema schem
 
     // Zabbix may wait for a whole slice, so the size follows the time that the last one took.
     private const int FirstSlice = 2000, SmallestSlice = 10, LargestSlice = 200_000;
-    private const double SliceSeconds = 0.5;
+    private const double SliceSeconds = 0.8;
 
     private static readonly string s_prepare = Hypertables.UseCompression + OwnerFunctions.ReadWith("prepare-values.sql");
     private static readonly string s_merge = OwnerFunctions.ReadWith("merge-values.sql");

@@ -20,6 +20,7 @@ internal sealed class ValueReader(
     private readonly int _clockColumn = table.Columns.ToList().IndexOf("clock");
     private readonly (long From, long To)[] _places = [.. table.FindPlaces()];
     private ReadOnlyMemory<byte> _rest;
+    private Task<ReadOnlyMemory<byte>>? _nextPart;
     private long _offset;
     private bool _hasEnded;
     private (long Item, bool Exists)? _item;
@@ -137,9 +138,12 @@ internal sealed class ValueReader(
 
     private async Task FillAsync(CancellationToken cancellation)
     {
-        var part = await read(_offset, PartSize, cancellation).ConfigureAwait(false);
+        var part = await (_nextPart ?? read(0, PartSize, cancellation)).ConfigureAwait(false);
         _offset += part.Length;
         _hasEnded = part.Length < PartSize;
+
+        // The next part arrives while the primary works on this one.
+        _nextPart = _hasEnded ? null : read(_offset, PartSize, cancellation);
         _rest = _rest.IsEmpty ? part : (byte[])[.. _rest.Span, .. part.Span];
     }
 }
