@@ -26,6 +26,7 @@ public sealed partial class RootScriptsTests
         ["CarryHistory.cs"] = "run by the database's user",
         ["seed-copy.sh"] = "run by the database's user",
         ["temporary-copy.sh"] = "run by the database's user",
+        ["deliver-messages.sh"] = "run by the database's user",
         ["link-wal.sh"] = "run by the database's user",
         ["repository-files.sh"] = "run by pgBackRest's user",
         ["known-host.sh"] = "run by pgBackRest's user",

@@ -17,7 +17,9 @@ internal sealed class ValueMerge(CopyTransaction transaction, ZabbixSchema schem
     private const int FirstSlice = 2000, SmallestSlice = 10, LargestSlice = 200_000;
     private const double SliceSeconds = 0.8;
 
-    private static readonly string s_prepare = Hypertables.UseCompression + OwnerFunctions.ReadWith("prepare-values.sql");
+    private static readonly string s_prepare =
+        Hypertables.UseCompression + OwnerFunctions.ReadWith("prepare-values.sql");
+
     private static readonly string s_merge = OwnerFunctions.ReadWith("merge-values.sql");
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
 
