@@ -54,7 +54,10 @@ internal sealed class SimulatedHistory(SimulatedDeployment world)
 
         world.Life.Point();
         Running = Task.CompletedTask;
-        if (!wasUnfinished && before == Slices)
+
+        // Without an active server there is no cache, and the script asks for no restart.
+        IsCacheStale &= world.Zabbix.Active is not null;
+        if ((!wasUnfinished && before == Slices) || world.Zabbix.Active is null)
         {
             End();
             return SimulatedLooks.Ok();
