@@ -110,7 +110,7 @@ internal sealed class RestoreValues(UndoSource source, IReadOnlyList<UndoPart> p
             let target = table.IsHypertable && makesChunks ? table with { Periods = null } : table
             from one in readings
             where copy.Stops.Contains(one.Stop) && one.Tables.Contains(table.Name)
-            select new MergeCopy.Output(one.Part, one.Stop, one.Offset + one.Tables.IndexOf(table.Name), target);
+            select new CopyOutput(one.Part, one.Stop, one.Offset + one.Tables.IndexOf(table.Name), target);
         var primary = await Writer.ShareAsync(operation, cancellation).ConfigureAwait(false);
         var merge = new MergeCopy(source, primary, copy, operation)
         {
