@@ -9,7 +9,6 @@ internal sealed class PgBackRestSection(
     Func<YamlSection, string, SecretReference?> secret, IReadOnlyList<DrTopologyNode> nodes)
 {
     private const int MostRepositories = 256;
-    private const int MostKept = 9999999;
     private readonly List<DrTopologyNode> _hosts = [.. nodes.Where(node => node.Roles.Contains(NodeRole.Repository))];
 
     private string HostNames => YamlSection.Listed(_hosts.Select(node => node.Name));
@@ -23,7 +22,7 @@ internal sealed class PgBackRestSection(
         }
 
         var repositories = WithHosts(ReadRepositories(section), section);
-        var (full, days, diff) = ReadRetention(section);
+        var retention = RetentionSection.Read(section);
         var settings = new PgBackRestSettings
         {
             Stanza = section.RequiredName("stanza") ?? "",
@@ -31,12 +30,17 @@ internal sealed class PgBackRestSection(
             HostUser = section.Name("hostUser") ?? PgBackRestSettings.DefaultHostUser,
             Repository = repositories is [var first, ..] ? first : new RepositorySettings { Type = default, Path = "" },
             OtherRepositories = repositories.Count > 1 ? [.. repositories.Skip(1)] : [],
-            RetentionFull = full,
-            RetentionDays = days,
-            RetentionDiff = diff,
+            RetentionFull = retention.Full,
+            RetentionDays = retention.Days,
+            RetentionDiff = retention.Diff,
+            RetentionWeekly = retention.Weekly,
+            RetentionMonthly = retention.Monthly,
+            RetentionYearly = retention.Yearly,
+            RetentionKeep = retention.Keep,
             CipherPass = secret(section, "cipherPass"),
             Options = ReadOptions(section),
         };
+        RetentionSection.RequireLimit(section, settings);
         section.RejectOthers();
         return settings;
     }
@@ -112,7 +116,7 @@ internal sealed class PgBackRestSection(
             return new RepositorySettings { Type = default, Path = "", Number = number };
         }
 
-        var (full, days, diff) = ReadRetention(section);
+        var retention = RetentionSection.Read(section);
         var settings = OfType(section, type.Value) with
         {
             Number = number,
@@ -120,9 +124,13 @@ internal sealed class PgBackRestSection(
             Site = section.Text("site"),
             Bundle = section.Flag("bundle"),
             Block = section.Flag("block"),
-            RetentionFull = full,
-            RetentionDays = days,
-            RetentionDiff = diff,
+            RetentionFull = retention.Full,
+            RetentionDays = retention.Days,
+            RetentionDiff = retention.Diff,
+            RetentionWeekly = retention.Weekly,
+            RetentionMonthly = retention.Monthly,
+            RetentionYearly = retention.Yearly,
+            RetentionKeep = retention.Keep,
             CipherPass = secret(section, "cipherPass"),
         };
         if (settings.Block is true && !(settings.Bundle ?? !settings.Type.IsFileSystem()))
@@ -225,24 +233,5 @@ internal sealed class PgBackRestSection(
         }
 
         return mount;
-    }
-
-    private static (int? Full, int? Days, int? Diff) ReadRetention(YamlSection section)
-    {
-        if (section.Section("retention") is not { } retention)
-        {
-            return default;
-        }
-
-        var (full, days) = (retention.Integer("full", 1, MostKept), retention.Integer("days", 1, MostKept));
-        var diff = retention.Integer("diff", 1, MostKept);
-        if (full is not null && days is not null)
-        {
-            retention.Error("days", () => $"{retention.Path} has full and days. pgBackRest keeps full backups "
-                + "either by number or by days: remove one of them.");
-        }
-
-        retention.RejectOthers();
-        return (full, days, diff);
     }
 }

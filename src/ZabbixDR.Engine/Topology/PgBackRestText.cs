@@ -17,7 +17,7 @@ internal static class PgBackRestText
             text.Value("configFile", settings.ConfigFile);
             text.Value("hostUser", settings.HostUser == PgBackRestSettings.DefaultHostUser ? null : settings.HostUser);
             WriteRepositories(text, settings);
-            WriteRetention(text, settings.RetentionFull, settings.RetentionDays, settings.RetentionDiff);
+            RetentionOf(settings).Write(text);
             text.Secret("cipherPass", settings.CipherPass);
             WriteOptions(text, settings.Options);
         });
@@ -66,22 +66,17 @@ internal static class PgBackRestText
         text.Flag("verifyTls", repository.VerifyTls);
         text.Flag("bundle", repository.Bundle);
         text.Flag("block", repository.Block);
-        WriteRetention(text, repository.RetentionFull, repository.RetentionDays, repository.RetentionDiff);
+        RetentionOf(repository).Write(text);
         text.Secret("cipherPass", repository.CipherPass);
     }
 
-    private static void WriteRetention(YamlWriter text, int? full, int? days, int? diff)
-    {
-        if ((full ?? days ?? diff) is not null)
-        {
-            text.Section("retention", null, () =>
-            {
-                text.Value("full", full);
-                text.Value("days", days);
-                text.Value("diff", diff);
-            });
-        }
-    }
+    private static RetentionSection RetentionOf(PgBackRestSettings one) => new(
+        one.RetentionFull, one.RetentionDays, one.RetentionDiff,
+        one.RetentionWeekly, one.RetentionMonthly, one.RetentionYearly, one.RetentionKeep);
+
+    private static RetentionSection RetentionOf(RepositorySettings one) => new(
+        one.RetentionFull, one.RetentionDays, one.RetentionDiff,
+        one.RetentionWeekly, one.RetentionMonthly, one.RetentionYearly, one.RetentionKeep);
 
     private static void WriteOptions(YamlWriter text, PgBackRestOptions options)
     {

@@ -109,6 +109,31 @@ public sealed record PgBackRestBackup
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfEarlierDatabase { get; init; }
 
+    /// <summary>Whether the set stays when the retention has passed it.</summary>
+    [JsonIgnore]
+    public bool IsKept => KeptAs != PgBackRestKeep.None;
+
+    /// <summary>The rules that keep the set, such as Protected or Monthly.</summary>
+    [JsonIgnore]
+    public PgBackRestKeep KeptAs { get; init; }
+
+    /// <summary>
+    /// The time until which the set is kept at least; null if it is kept for good, or if <see cref="IsKept"/> is false.
+    /// </summary>
+    [JsonIgnore]
+    public DateTimeOffset? KeptUntil { get; init; }
+
+    /// <summary>Why the set is kept, in words, with the reason that its mark gives; null if it is not kept.</summary>
+    [JsonIgnore]
+    public string? KeepReason { get; init; }
+
+    /// <summary>
+    /// True if the retention has passed the set, and it stayed only because it was kept. The WAL after it has expired,
+    /// so it restores only to its own end.
+    /// </summary>
+    [JsonIgnore]
+    public bool IsPastRetention { get; init; }
+
     /// <summary>The node whose pgBackRest reported this.</summary>
     public required string Source { get; init; }
 

@@ -31,6 +31,10 @@ public sealed record PgBackRestSettings
         RetentionFull = one.RetentionDays is null ? one.RetentionFull ?? RetentionFull : one.RetentionFull,
         RetentionDays = one.RetentionFull is null ? one.RetentionDays ?? RetentionDays : one.RetentionDays,
         RetentionDiff = one.RetentionDiff ?? RetentionDiff,
+        RetentionWeekly = one.RetentionKeep is false ? null : one.RetentionWeekly ?? RetentionWeekly,
+        RetentionMonthly = one.RetentionKeep is false ? null : one.RetentionMonthly ?? RetentionMonthly,
+        RetentionYearly = one.RetentionKeep is false ? null : one.RetentionYearly ?? RetentionYearly,
+        RetentionKeep = one.RetentionKeep ?? (RetentionKeep is true ? true : null),
         CipherPass = one.CipherPass ?? CipherPass,
     };
 
@@ -50,6 +54,20 @@ public sealed record PgBackRestSettings
 
     /// <summary>The number of differential backups to keep; null for the value in pgbackrest.conf.</summary>
     public int? RetentionDiff { get; init; }
+
+    /// <summary>The number of weeks whose first full backup is kept; null or 0 for none.</summary>
+    public int? RetentionWeekly { get; init; }
+
+    /// <summary>The number of months whose first full backup is kept; null or 0 for none.</summary>
+    public int? RetentionMonthly { get; init; }
+
+    /// <summary>The number of years whose first full backup is kept; null or 0 for none.</summary>
+    public int? RetentionYearly { get; init; }
+
+    /// <summary>
+    /// True to allow protected backups. Weekly, monthly or yearly retention allows them too. False turns all four off.
+    /// </summary>
+    public bool? RetentionKeep { get; init; }
 
     /// <summary>Where the passphrase of the repository is stored; null if the repository is not encrypted.</summary>
     public SecretReference? CipherPass { get; init; }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace ZabbixDR;
 
 /// <summary>Settings of a pgBackRest repository. The type decides which of them are set.</summary>
@@ -113,6 +115,26 @@ public sealed record RepositorySettings
 
     /// <summary>The number of differential backups to keep; null for the value in pgbackrest.conf.</summary>
     public int? RetentionDiff { get; init; }
+
+    /// <summary>The number of weeks whose first full backup is kept; null or 0 for none.</summary>
+    public int? RetentionWeekly { get; init; }
+
+    /// <summary>The number of months whose first full backup is kept; null or 0 for none.</summary>
+    public int? RetentionMonthly { get; init; }
+
+    /// <summary>The number of years whose first full backup is kept; null or 0 for none.</summary>
+    public int? RetentionYearly { get; init; }
+
+    /// <summary>
+    /// True to allow protected backups. Weekly, monthly or yearly retention allows them too. False turns all four off.
+    /// </summary>
+    public bool? RetentionKeep { get; init; }
+
+    /// <summary>
+    /// Whether backups can be kept beyond the retention. ZabbixDR then applies the retention instead of pgBackRest.
+    /// </summary>
+    [JsonIgnore]
+    public bool KeepsBackups => RetentionKeep ?? (RetentionWeekly > 0 || RetentionMonthly > 0 || RetentionYearly > 0);
 
     /// <summary>Where the passphrase is stored; null if the repository is not encrypted.</summary>
     public SecretReference? CipherPass { get; init; }

@@ -146,19 +146,24 @@ internal static class ConfigurationContent
     private static IEnumerable<ConfigurationEntry> OfRetention(RepositorySettings repository)
     {
         ConfigurationEntry Option(string name, string value, string key) => new(
-            Global, $"repo{repository.Number}-retention-{name}", value, $"pgbackrest.retention.{key}", false);
-        if (repository.RetentionFull is { } full)
+            Global,
+            $"repo{repository.Number}-retention-{name}",
+            value,
+            $"pgbackrest.retention.{(repository.KeepsBackups ? "keep" : key)}",
+            IsDefault: false);
+        var retention = Retention.InFileOf(repository);
+        if (retention.Full is { } full)
         {
             yield return Option("full", Text(full), "full");
             yield return Option("full-type", "count", "full") with { IsImplied = true };
         }
-        else if (repository.RetentionDays is { } days)
+        else if (retention.Days is { } days)
         {
             yield return Option("full", Text(days), "days");
             yield return Option("full-type", "time", "days");
         }
 
-        if (repository.RetentionDiff is { } diff)
+        if (retention.Diff is { } diff)
         {
             yield return Option("diff", Text(diff), "diff");
         }

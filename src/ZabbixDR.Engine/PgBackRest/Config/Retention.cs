@@ -8,6 +8,21 @@ namespace ZabbixDR.Engine.PgBackRest.Config;
 /// <param name="Diff">The number of differential backups. Full backups count as such too.</param>
 internal sealed record Retention(int? Full, int? Days, int? Diff)
 {
+    /// <summary>The largest value that pgBackRest accepts, and its own way to say that nothing expires.</summary>
+    public const int Unlimited = 9999999;
+
+    /// <summary>
+    /// The retention in pgbackrest.conf of a repository that keeps backups. pgBackRest ignores the marks of kept sets,
+    /// so it must not remove any set by itself.
+    /// </summary>
+    public static Retention Guard { get; } = new(Unlimited, null, Unlimited);
+
+    /// <summary>Whether pgBackRest removes sets with this retention.</summary>
+    public bool RemovesSets => Full < Unlimited || Days < Unlimited || Diff < Unlimited;
+
+    /// <summary>Whether the limits of the sets are those of <see cref="Guard"/>.</summary>
+    public bool IsGuard => (Full, Diff) == (Unlimited, Unlimited);
+
     /// <summary>The number of backups from which the WAL is kept without a gap; null for all that are kept.</summary>
     public int? Archive { get; init; }
 
@@ -36,6 +51,9 @@ internal sealed record Retention(int? Full, int? Days, int? Diff)
 
     public static Retention Of(RepositorySettings repository) =>
         new(repository.RetentionFull, repository.RetentionDays, repository.RetentionDiff);
+
+    /// <summary>The retention that pgbackrest.conf must have.</summary>
+    public static Retention InFileOf(RepositorySettings repository) => repository.KeepsBackups ? Guard : Of(repository);
 
     /// <summary>Reads the retention that a command applies: expire, or backup with its own expiry.</summary>
     public static Retention In(ConfigurationText text, string stanza, int repository, string command = "expire")

@@ -1,5 +1,6 @@
 using System.Buffers;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.PgBackRest.Keeping;
 using ZabbixDR.Engine.PgBackRest.Output;
 
 namespace ZabbixDR.Engine.PgBackRest.Info;
@@ -40,7 +41,7 @@ internal sealed class StanzaReader(PgBackRestCommands commands, INode node)
             throw PgBackRestErrors.InfoUnreadable(node.Name, $"it does not contain the requested set {label}", null);
         }
 
-        return set with
+        return backup with
         {
             PageErrorFiles = set.PageErrorFiles ?? [],
             Options = options,
@@ -118,7 +119,9 @@ internal sealed class StanzaReader(PgBackRestCommands commands, INode node)
         }
 
         var readable = document.Repo.Where(part => part.Status.Code is StanzaStatus.Ok or StanzaStatus.NoBackup);
-        return new StanzaContent(InfoReader.Backups(document, node.Name), failures)
+        var repositories = document.Name == commands.Stanza ? commands.Repositories : [];
+        var sets = KeptSets.Describe(InfoReader.Backups(document, node.Name), repositories, Clock.Now);
+        return new StanzaContent(sets, failures)
         {
             Repositories = [.. readable.Select(part => part.Key)],
             Databases = InfoReader.Databases(document),
