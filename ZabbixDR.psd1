@@ -65,6 +65,7 @@
         'New-DrSudoRule'
         'New-DrTopology'
         'New-PgRestorePoint'
+        'Protect-PgBackRestBackup'
         'Publish-DrReadiness'
         'Remove-DrConfigurationBackup'
         'Remove-DrLock'
@@ -109,6 +110,7 @@
         'Undo-DrRun'
         'Undo-ZabbixChange'
         'Uninstall-DrSchedule'
+        'Unprotect-PgBackRestBackup'
     )
     PrivateData            = @{
         PSData = @{

@@ -24,6 +24,8 @@ public static class ReadinessChecks
         new BackupAge(),
         new FullBackupAge(),
         new BackupPageErrors(),
+        new KeptBackupGuard(),
+        new BackupExpiry(),
         new PageChecksums(),
         new ChecksumFailures(),
         new StanzaState(),

@@ -1,8 +1,9 @@
+using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Info;
-using ZabbixDR.Engine.PgBackRest.Output;
+using ZabbixDR.Engine.PgBackRest.Keeping;
 using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Backups;
@@ -16,45 +17,48 @@ public sealed class ExpireBackups
     private readonly DeploymentSession _deployment;
     private readonly ExpireRequest _request;
     private readonly INode _node;
-    private readonly ExpireReport _report;
-    private readonly ChangingCommand _command;
+    private readonly IReadOnlyList<Expiry> _expiries;
+    private readonly IReadOnlyList<string> _wal;
 
     private ExpireBackups(
         DeploymentSession deployment,
         ExpireRequest request,
         INode node,
-        ExpireReport report,
+        IReadOnlyList<Expiry> expiries,
+        IReadOnlyList<string> wal,
         IReadOnlyList<PgBackRestBackup> before)
     {
-        _deployment = deployment;
-        _request = request;
-        _node = node;
-        _report = report;
-        _command = deployment.PgBackRest.ExpireCommand(node, request);
-        Sets = [.. before.Where(set => report.Sets.Contains((set.Repository, set.Label)))];
+        (_deployment, _request, _node, _expiries, _wal) = (deployment, request, node, expiries, wal);
+        var going = Keys(expiries);
+        Sets = [.. before.Where(set => going.Contains((set.Repository, set.Label)))];
     }
 
     /// <summary>The sets to remove, oldest first.</summary>
     public IReadOnlyList<PgBackRestBackup> Sets { get; }
 
     /// <summary>Whether there is anything to remove, be it only WAL.</summary>
-    public bool IsNeeded => Sets.Count + _report.Wal.Count > 0;
+    public bool IsNeeded => Sets.Count + _wal.Count > 0 || _expiries.Any(one => one.Plan?.ToAnnotate.Count > 0);
 
     /// <summary>The operation, as it is named in messages.</summary>
     public string Title => TitleOf(_deployment, _request);
 
-    /// <summary>The command and what it removes, for the question to the user.</summary>
+    /// <summary>The commands, what they remove and what stays, for the question to the user.</summary>
     public string Text => string.Join(
         '\n',
-        new[] { $"{_node.Name}: {_command}" }
+        _expiries.SelectMany(one => one.Commands(_deployment.PgBackRest.On(_node)))
+            .Select(command => $"{_node.Name}: {command}")
             .Concat(Sets.Select(Describe))
-            .Concat(_report.Wal.Select(wal => $"  removes: {wal}")));
+            .Concat(_wal.Select(wal => $"  removes: {wal}"))
+            .Concat(Staying));
+
+    /// <summary>The sets that stay in the repositories that keep backups, with the reasons.</summary>
+    public IReadOnlyList<string> Staying => [.. _expiries.SelectMany(DescribeStaying)];
 
     /// <summary>Finds out what would be removed. Changes nothing.</summary>
     /// <exception cref="DrException">
     /// <c>BackupMissing</c>, <c>BackupAmbiguous</c>, <c>RepositoryUnnamed</c>, <c>LastFullBackup</c>,
-    /// <c>SoundBackupsNeeded</c>, <c>LockHeld</c>, <c>RunHoldsNode</c>; the failure to read the repositories; those of
-    /// <see cref="PgBackRestErrors.From"/> and of <see cref="INode"/>.
+    /// <c>SoundBackupsNeeded</c>, <c>BackupKept</c>, <c>KeepMarkUnreadable</c>, <c>LockHeld</c>, <c>RunHoldsNode</c>;
+    /// the failure to read the repositories; those of <see cref="PgBackRestErrors.From"/> and of <see cref="INode"/>.
     /// </exception>
     public static async Task<ExpireBackups> PrepareAsync(
         DeploymentSession deployment, ExpireRequest request, CancellationToken cancellation)
@@ -83,10 +87,23 @@ public sealed class ExpireBackups
         var tried = TitleOf(deployment, request);
         await SharedNode.DemandFreeAsync(node, tried, cancellation).ConfigureAwait(false);
         (await ConcurrentBackupCheck.ReadAsync(deployment, cancellation).ConfigureAwait(false)).RequireNone(tried);
-        var report = await deployment.PgBackRest.TryExpireAsync(node, request, cancellation).ConfigureAwait(false);
-        return KeepSoundSets.Why(content.Backups, report.Sets, isNamed: request.Label is not null) is { } why
-            ? throw SoundBackupsNeeded(node, tried, why)
-            : new ExpireBackups(deployment, request, node, report, content.Backups);
+        var expiries = await Expiry.PrepareAsync(deployment, node, request, content, cancellation)
+            .ConfigureAwait(false);
+        if (KeepSoundSets.Why(content.Backups, expiries) is { } why)
+        {
+            throw SoundBackupsNeeded(node, tried, why);
+        }
+
+        var wal = new List<string>();
+        foreach (var expiry in expiries)
+        {
+            var report = expiry.Plan is null
+                ? expiry.Report
+                : await deployment.PgBackRest.TryExpireAsync(node, expiry.OfWal, cancellation).ConfigureAwait(false);
+            wal.AddRange(report.Wal);
+        }
+
+        return new ExpireBackups(deployment, request, node, expiries, wal, content.Backups);
     }
 
     /// <summary>Removes the sets, and verifies by info that exactly these are gone.</summary>
@@ -104,40 +121,40 @@ public sealed class ExpireBackups
         var client = _deployment.PgBackRest.AtMost(_request.TimeLimit);
         var changing = await _deployment.Nodes.ChangingAsync(_node, permit, cancellation).ConfigureAwait(false);
         var node = await SharedNode.OfAsync(changing, cancellation).ConfigureAwait(false);
-        var now = await client.TryExpireAsync(node, _request, cancellation).ConfigureAwait(false);
-        if (!now.Sets.SequenceEqual(_report.Sets))
+        var before = await client.ReadAsync(node, _request.Repository, cancellation).ConfigureAwait(false);
+        var now = await Expiry.PrepareAsync(_deployment, node, _request, before, cancellation).ConfigureAwait(false);
+        if (!Keys(now).SequenceEqual(Keys(_expiries)))
         {
-            throw ExpiryChanged(now);
+            throw ExpiryChanged(Keys(now));
         }
 
-        var before = await client.ReadAsync(node, _request.Repository, cancellation).ConfigureAwait(false);
-        await client.WorkOn(node).ExpireAsync(_request, messages, cancellation).ConfigureAwait(false);
+        foreach (var expiry in now)
+        {
+            await expiry.RunAsync(client, node, messages, cancellation).ConfigureAwait(false);
+        }
+
         var after = await client.ReadAsync(node, _request.Repository, cancellation).ConfigureAwait(false);
         var gone = Keys(before).Except(Keys(after)).Order().ToList();
-        return gone.SequenceEqual(_report.Sets) ? Sets : throw ExpiryUnproven(gone, after.Failures);
+        return gone.SequenceEqual(Keys(now)) ? Sets : throw ExpiryUnproven(gone, after.Failures);
     }
 
     /// <summary>The error for a set of another stanza.</summary>
     /// <error>The backup set belongs to another stanza than that of the deployment.</error>
-    public static DrException StanzaDiffers(PgBackRestBackup set, string stanza) => DrException.Of(
+    public static DrException StanzaDiffers(PgBackRestBackup set, string stanza, string action) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
-        $"Removing the set {set.Label}",
+        $"{action} the set {set.Label}",
         $"it belongs to the stanza {set.Stanza}, and the stanza of this deployment is {stanza}",
         "Connect to the deployment that the set belongs to.");
 
-    // The set must be in one repository only, and that must keep another full set of the same database.
+    // The set must be in one repository only, and that must keep another full set of the same database. An old kept
+    // set does not replace a recent one, because the WAL after it is gone.
     private static PgBackRestBackup FindRemovable(INode node, IReadOnlyList<PgBackRestBackup> backups, string label)
     {
-        var found = backups.Where(set => set.Label == label).ToList();
-        var set = found switch
-        {
-            [] => throw ReadBackups.BackupMissing(node.Name, label),
-            [var only] => only,
-            _ => throw BackupAmbiguous(label, found),
-        };
+        var set = ReadBackups.Only(node, backups, label);
         var others = backups.Where(other => other.Label != label
             && other.Type == PgBackRestBackupType.Full
+            && (set.IsPastRetention || !other.IsPastRetention)
             && other.Repository == set.Repository
             && other.DatabaseId == set.DatabaseId);
         return set.Type != PgBackRestBackupType.Full || others.Any() ? set : throw LastFullBackup(node, set);
@@ -153,21 +170,42 @@ public sealed class ExpireBackups
 
     private string Describe(PgBackRestBackup set)
     {
-        var reason = _request.Label is { } label && set.Label != label ? $": it builds on {label}" : "";
+        var retention = _expiries.FirstOrDefault(one => one.Plan?.Repository == set.Repository)?.Request.Retention;
+        var reason = (_request.Label, retention) switch
+        {
+            ({ } label, _) when set.Label != label => $": it builds on {label}",
+            (_, not null) => $": it is beyond the retention of {retention.SetsText}, and not kept",
+            _ => "",
+        };
         return $"  removes: {set.Label}, {set.Type}, of {set.StoppedAt.UtcDateTime:u}, "
             + $"{ByteSize.ToText(set.RepositoryBackupSize)} in repository {set.Repository}{reason}";
     }
 
+    private static IEnumerable<string> DescribeStaying(Expiry expiry)
+    {
+        if (expiry.Plan is not { } plan)
+        {
+            yield break;
+        }
+
+        foreach (var set in plan.Sets.Where(set => set.IsKept))
+        {
+            yield return $"  stays: {set.Label} in repository {plan.Repository}, {KeptSets.Text(set)}";
+        }
+
+        if (plan.Sets.Where(set => !set.IsKept).Except(plan.Expiring).ToList() is [var first, ..] others)
+        {
+            var sets = others.Count == 1 ? first.Label : $"{others.Count} sets from {first.Label} on";
+            var limits = expiry.Request.Retention is { } retention ? $" of {retention.SetsText}" : "";
+            yield return $"  stays: {sets} in repository {plan.Repository}, within the retention{limits}";
+        }
+    }
+
+    private static List<(int Repository, string Label)> Keys(IEnumerable<Expiry> expiries) =>
+        [.. expiries.SelectMany(one => one.Sets).Order()];
+
     private static IEnumerable<(int Repository, string Label)> Keys(StanzaContent content) =>
         content.Backups.Select(set => (set.Repository, set.Label));
-
-    /// <error>Several repositories have a backup set with this label.</error>
-    private static DrException BackupAmbiguous(string label, IReadOnlyList<PgBackRestBackup> found) => DrException.Of(
-        DrErrorKind.InvalidData,
-        null,
-        $"Looking for the set {label}",
-        $"repositories {string.Join(" and ", found.Select(set => set.Repository))} each have a set with this label",
-        "Name the repository with -Repository.");
 
     /// <error>The repositories are on different hosts, so expiry needs -Repository.</error>
     private static DrException RepositoryUnnamed() => DrException.Of(
@@ -182,7 +220,8 @@ public sealed class ExpireBackups
         DrErrorKind.Busy,
         node.Name,
         $"Removing the set {set.Label} from repository {set.Repository}",
-        "it is the only full set of this database there; without it, nothing could be restored from that repository",
+        "it is the only current full set of this database there; without it, the latest data could not be restored "
+        + "from that repository",
         "Take another full backup first: Invoke-PgBackRestBackup Full.");
 
     /// <error>Nothing was removed, to keep the backup sets without page errors.</error>
@@ -195,11 +234,11 @@ public sealed class ExpireBackups
         + "Then take a full backup without page errors: Invoke-PgBackRestBackup Full.");
 
     /// <error>The sets to remove changed after the confirmation.</error>
-    private DrException ExpiryChanged(ExpireReport now) => DrException.Of(
+    private DrException ExpiryChanged(List<(int, string)> now) => DrException.Of(
         DrErrorKind.Busy,
         _node.Name,
         Title,
-        $"the sets to remove changed after the confirmation (now: {Named(now.Sets)}); nothing was removed",
+        $"the sets to remove changed after the confirmation (now: {Named(now)}); nothing was removed",
         "Another process is working on the repository. Try again.");
 
     /// <error>It could not be verified that pgBackRest removed exactly the listed sets.</error>
@@ -210,7 +249,7 @@ public sealed class ExpireBackups
             Title,
             failures.Count > 0
                 ? $"not everything could be read afterwards: {failures[0].Message}"
-                : $"pgBackRest should have removed {Named(_report.Sets)}, and by info it removed {Named(gone)}",
+                : $"pgBackRest should have removed {Named(Keys(_expiries))}, and by info it removed {Named(gone)}",
             "Check the repositories with Get-PgBackRestBackup and Test-PgBackRestRepository.");
 
     private static string Named(IReadOnlyList<(int Repository, string Label)> sets) => sets.Count == 0

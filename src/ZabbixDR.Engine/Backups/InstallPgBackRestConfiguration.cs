@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
@@ -55,11 +56,16 @@ public sealed class InstallPgBackRestConfiguration
     /// <summary>The settings that the node loses, and what overrides the new file.</summary>
     public IReadOnlyList<string> Warnings { get; private init; } = [];
 
-    /// <summary>A sentence for each repository that the new file points to another place.</summary>
+    /// <summary>
+    /// A sentence for each repository that the new file points to another place, or whose retention
+    /// ZabbixDR takes over.
+    /// </summary>
     public IReadOnlyList<string> Moves { get; private init; } = [];
 
     /// <summary>Whether the file needs no change, owner and mode included.</summary>
     public bool IsRight { get; }
+
+    private IReadOnlyList<string> Unguarded { get; init; } = [];
 
     private string Owner => _deployment.PgBackRest.UserOn(Node.Definition);
 
@@ -105,15 +111,20 @@ public sealed class InstallPgBackRestConfiguration
             .ConfigureAwait(false);
         var after = ConfigurationText.Parse($"{content}{sources.Elsewhere}");
         var losses = new ConfigurationLosses(before, after, settings.Stanza);
-        var repositories = settings.Repositories.Select(one => one.Number)
-            .Where(number => wanted.Any(entry => entry.Name == $"repo{number}-path")).ToList();
+        var repositories = RepositoryHost.ReachedBy(deployment.Topology, node.Definition);
+        var guard = new GuardChange(deployment, node, before, after);
+        var unguarded = await guard.FindLossesAsync(cancellation).ConfigureAwait(false);
+        var moves = repositories.SelectMany(one => losses.OfLocation(one.Number)).Concat(guard.Takeovers);
         var warnings = Removals(sources.Path, losses.Removed(wanted))
-            .Concat(repositories.SelectMany(losses.OfRetention))
+            .Concat(repositories.SelectMany(
+                one => losses.OfRetention(one.Number, one.KeepsBackups ? Retention.Of(one) : null)))
+            .Concat(unguarded.Select(loss => $"{loss}."))
             .Concat((variables ?? []).Select(variable => $"{variable} overrides {sources.Path}. Remove it."));
         return new InstallPgBackRestConfiguration(deployment, node, sources, file, content)
         {
             Warnings = [.. warnings.Select(warning => $"{node.Name}: {warning}")],
-            Moves = [.. repositories.SelectMany(losses.OfLocation).Select(move => $"{node.Name}: {move}")],
+            Moves = [.. moves.Select(move => $"{node.Name}: {move}")],
+            Unguarded = unguarded,
         };
     }
 
@@ -123,18 +134,23 @@ public sealed class InstallPgBackRestConfiguration
     /// <summary>Has pgBackRest read the repositories with the new file, copies the old file, and replaces it.</summary>
     /// <param name="permit">The user's consent.</param>
     /// <param name="force">
-    /// Whether to write the file even if a repository cannot be reached now. A repository that the new configuration
-    /// does not open is refused all the same.
+    /// Whether to write the file even if a repository cannot be reached now, or if pgBackRest will delete kept backups.
+    /// A repository that the new configuration does not open is refused all the same.
     /// </param>
     /// <param name="timeLimit">The longest time for reading the repositories.</param>
     /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
-    /// <c>RepositoryNotOpened</c>, <c>RepositoryUnproven</c>, <c>RunHoldsNode</c> and those of <see cref="NodeFiles"/>.
-    /// The file is unchanged then.
+    /// <c>RepositoryNotOpened</c>, <c>RepositoryUnproven</c>, <c>KeptBackupsUnguarded</c>, <c>RunHoldsNode</c> and
+    /// those of <see cref="NodeFiles"/>. The file is unchanged then.
     /// </exception>
     public async Task<PgBackRestConfiguration> RunAsync(
         ChangePermit permit, bool force, TimeSpan timeLimit, CancellationToken cancellation)
     {
+        if (!force && Unguarded is [var loss, ..])
+        {
+            throw KeepErrors.KeptBackupsUnguarded(Node.Name, loss);
+        }
+
         var changing = await _deployment.Nodes.ChangingAsync(Node, permit, cancellation).ConfigureAwait(false);
         var node = await SharedNode.OfAsync(changing, cancellation, permit.Command).ConfigureAwait(false);
         var folder = AsOwner.FolderOf(Path);

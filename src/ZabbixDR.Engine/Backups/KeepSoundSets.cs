@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Backups.Keeping;
+
 namespace ZabbixDR.Engine.Backups;
 
 /// <summary>
@@ -6,6 +8,18 @@ namespace ZabbixDR.Engine.Backups;
 /// </summary>
 internal static class KeepSoundSets
 {
+    /// <summary>
+    /// Gives the reason why expiries must not run; null if they may. A kept set that the retention has passed counts as
+    /// removed, because it restores only to its own end.
+    /// </summary>
+    public static string? Why(IEnumerable<PgBackRestBackup> sets, IReadOnlyList<Expiry> expiries)
+    {
+        var going = expiries.SelectMany(one => one.Report.Sets).ToList();
+        return expiries is [{ Request.Label: not null }]
+            ? Why(sets.Where(set => !set.IsPastRetention), going, isNamed: true)
+            : Why(sets, going, isNamed: false);
+    }
+
     /// <summary>Gives the reason why sets must not be removed.</summary>
     /// <param name="sets">All sets.</param>
     /// <param name="going">The sets to remove, by repository and label.</param>

@@ -118,6 +118,24 @@ public static class ReadBackups
         "none of the repositories that were read has it",
         "It may have expired. Get-PgBackRestBackup lists the existing sets.");
 
+    /// <summary>Finds the set with a label, which must be in one repository only.</summary>
+    /// <exception cref="DrException"><c>BackupMissing</c>, <c>BackupAmbiguous</c>.</exception>
+    internal static PgBackRestBackup Only(INode node, IEnumerable<PgBackRestBackup> backups, string label) =>
+        backups.Where(set => set.Label == label).ToList() switch
+        {
+            [] => throw BackupMissing(node.Name, label),
+            [var only] => only,
+            var found => throw BackupAmbiguous(label, found),
+        };
+
+    /// <error>Several repositories have a backup set with this label.</error>
+    private static DrException BackupAmbiguous(string label, IReadOnlyList<PgBackRestBackup> found) => DrException.Of(
+        DrErrorKind.InvalidData,
+        null,
+        $"Looking for the set {label}",
+        $"repositories {string.Join(" and ", found.Select(set => set.Repository))} each have a set with this label",
+        "Name the repository with -Repository.");
+
     private static async Task<INode?> PrimaryAsync(DeploymentSession deployment, CancellationToken cancellation)
     {
         try

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
@@ -39,6 +40,8 @@ public sealed class TakeBackup
     // The expiry follows when the new set is known: pgBackRest would replace the last sound set with a damaged one.
     private BackupRequest WithoutExpiry => _request with { KeepsAll = true };
 
+    private IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>The node that runs the backup.</summary>
     public INode Node { get; }
 
@@ -60,7 +63,8 @@ public sealed class TakeBackup
     /// <exception cref="DrException">
     /// <c>SectionMissing</c>, <c>RepositoryUnknown</c>, those of <see cref="FindPrimary"/> and
     /// <see cref="RepositoryGuard"/>, <c>RunHoldsNode</c>; <c>LockHeld</c>, unless the request allows to wait;
-    /// <c>BackupRoomMissing</c>, unless the request skips this check.
+    /// <c>BackupRoomMissing</c>, unless the request skips this check. For a set that is to be kept, also those of
+    /// <see cref="RetentionGuard.RequireAsync"/>.
     /// </exception>
     public static async Task<TakeBackup> PrepareAsync(
         DeploymentSession deployment, BackupRequest request, CancellationToken cancellation)
@@ -71,6 +75,9 @@ public sealed class TakeBackup
         // Without a number, pgBackRest backs up into the first repository.
         var number = request.Repository ?? deployment.Topology.PgBackRest!.Repository.Number;
         var repository = RepositoryHost.Demand(deployment.Topology, number);
+        var warnings = request.Keep is null
+            ? []
+            : await RetentionGuard.RequireAsync(deployment, repository, cancellation).ConfigureAwait(false);
         var primary = await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false);
         var node = RepositoryHost.Of(deployment, repository) ?? primary.Node;
         await RepositoryGuard.DemandAsync(node, repository, cancellation).ConfigureAwait(false);
@@ -88,7 +95,7 @@ public sealed class TakeBackup
 
         var space = await BackupSpaceEstimate.ReadAsync(deployment, node, request, cancellation).ConfigureAwait(false);
         return space is null || space.Estimate <= space.Free || request.SkipSpaceCheck
-            ? new TakeBackup(deployment, request, primary, node, concurrent, space)
+            ? new TakeBackup(deployment, request, primary, node, concurrent, space) { Warnings = warnings }
             : throw PgBackRestErrors.BackupRoomMissing(node.Name, deployment.PgBackRest.Stanza, $"{space}");
     }
 
@@ -150,6 +157,11 @@ public sealed class TakeBackup
 
     private void ReportUnknown(IProgress<OperationMessage>? messages)
     {
+        foreach (var warning in Warnings)
+        {
+            messages?.Report(new OperationMessage(true, warning));
+        }
+
         foreach (var failure in _concurrent.Unknown)
         {
             messages?.Report(new OperationMessage(
@@ -190,16 +202,20 @@ public sealed class TakeBackup
         var request = new ExpireRequest(null, _request.Repository, _request.TimeLimit);
         try
         {
-            var report = await client.TryExpireAsync(node, request, cancellation).ConfigureAwait(false);
             var content = await client.ReadAsync(node, _request.Repository, cancellation).ConfigureAwait(false);
-            if (KeepSoundSets.Why(content.Backups, report.Sets, isNamed: false) is { } why)
+            var expiries = await Expiry.PrepareAsync(_deployment, node, request, content, cancellation)
+                .ConfigureAwait(false);
+            if (KeepSoundSets.Why(content.Backups, expiries) is { } why)
             {
                 messages?.Report(new OperationMessage(
                     true, $"Nothing was expired: {why}. The repository keeps more sets than the retention asks for."));
                 return;
             }
 
-            await client.WorkOn(node).ExpireAsync(request, messages, cancellation).ConfigureAwait(false);
+            foreach (var expiry in expiries)
+            {
+                await expiry.RunAsync(client, node, messages, cancellation).ConfigureAwait(false);
+            }
         }
         catch (DrException failure)
         {

@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.PgBackRest.Keeping;
+
 namespace ZabbixDR.Engine.PgBackRest;
 
 /// <summary>What to back up, where to, and under which limits.</summary>
@@ -29,6 +31,9 @@ public sealed record BackupRequest(PgBackRestBackupType Type, int? Repository, T
     /// True to expire nothing after the backup, whatever the retention is. Older sets may still be needed.
     /// </summary>
     public bool KeepsAll { get; init; }
+
+    /// <summary>The mark that protects the new set; null for none.</summary>
+    public KeepMark? Keep { get; init; }
 
     /// <summary>True to read all files from the primary, even if the configuration has backup-standby.</summary>
     public bool IsFromPrimary { get; init; }

@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.PgBackRest.Config;
+
 namespace ZabbixDR.Engine.PgBackRest;
 
 /// <summary>The backup sets to remove.</summary>
@@ -14,4 +16,19 @@ public sealed record ExpireRequest(string? Label, int? Repository, TimeSpan Time
 {
     /// <summary>4 h: enough for some million files in an object store.</summary>
     public static readonly TimeSpan DefaultTimeLimit = TimeSpan.FromHours(4);
+
+    /// <summary>True to remove the named set even if it is a weekly, monthly or yearly backup.</summary>
+    public bool Force { get; init; }
+
+    /// <summary>The retention of <see cref="Repository"/>; null for that of pgbackrest.conf.</summary>
+    internal Retention? Retention { get; init; }
+
+    /// <summary>The same request with the topology's retention, if pgbackrest.conf cannot have that.</summary>
+    internal ExpireRequest Counting(RepositorySettings repository) =>
+        repository.KeepsBackups ? this with { Retention = Retention.Of(repository) } : this;
+
+    /// <summary>The same request, with which pgBackRest removes no other set, whatever pgbackrest.conf says.</summary>
+    /// <param name="walOfFulls">The number of full backups that keep their WAL; null for the file's setting.</param>
+    internal ExpireRequest Guarded(int? walOfFulls = null) =>
+        this with { Retention = Retention.Guard with { Archive = walOfFulls } };
 }

@@ -203,11 +203,6 @@ public sealed class PgBackRestClient
     /// <summary>The command that <see cref="PgBackRestWork.ExpireAsync"/> runs.</summary>
     internal ChangingCommand ExpireCommand(INode node, ExpireRequest request) => On(node).Expire(request);
 
-    internal ObservingCommand TryExpireCommand(INode node, ExpireRequest request) => On(node).TryExpire(request);
-
-    /// <summary>The command of <see cref="ReadAsync"/>.</summary>
-    internal ObservingCommand ReadCommand(INode node, int repository) => On(node).Info(repository);
-
     /// <summary>The command of <see cref="VerifyAsync"/>.</summary>
     internal ObservingCommand VerifyCommand(INode node, int repository) =>
         On(node).Verify(repository, BackupRequest.DefaultTimeLimit);

@@ -54,6 +54,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
             .. request.IsFromPrimary ? s_fromPrimary : [],
             .. request.SkippedServers.SelectMany(ServerEntry.Skipping),
             .. request.Run is { } run ? new[] { $"--annotation={BackupRequest.RunAnnotation}={run}" } : [],
+            .. Annotations(request.Keep?.Annotations.Where(one => one.Value.Length > 0) ?? []),
             "--log-level-console=detail",
             "--log-level-stderr=off",
             "--log-timestamp",
@@ -66,12 +67,25 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     };
 
     /// <summary>Removes a set with all sets that depend on it, or all sets beyond retention.</summary>
-    public ChangingCommand Expire(ExpireRequest request) => new(Program, [.. Config, .. Expiry(request), "expire"])
+    /// <remarks>A kept set with page errors may be the oldest one for years, and must not stop the expiry.</remarks>
+    public ChangingCommand Expire(ExpireRequest request)
     {
-        User = User,
-        TimeLimit = request.TimeLimit,
-        AcceptedExitCodes = OwnCodes,
-    };
+        string[] words =
+            [.. request.Retention is null ? [] : AcceptPageErrors, Program, .. Config, .. Expiry(request), "expire"];
+        return new(words[0], words[1..]) { User = User, TimeLimit = request.TimeLimit, AcceptedExitCodes = OwnCodes };
+    }
+
+    /// <summary>Changes the annotations of a set. An empty value removes one.</summary>
+    /// <remarks>
+    /// Without --repo, pgBackRest writes the backup.info of the set's repository over that of the first repository, and
+    /// reports success (cmdAnnotate in src/command/annotate/annotate.c). So the number is never optional.
+    /// </remarks>
+    public ChangingCommand Annotate(
+        int repository, string? label = null, IEnumerable<(string Key, string Value)>? annotations = null)
+    {
+        string[] set = label is null ? [] : [$"--set={label}", .. Annotations(annotations ?? [])];
+        return Change(QueryLimit, [.. Files(repository), .. set, .. Quiet, "annotate"]);
+    }
 
     /// <summary>
     /// The beginning of a command line with which pgBackRest only warns about page errors in a set. Without it, restore
@@ -409,10 +423,14 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
         $"--stanza={Stanza}",
         .. Repository(request.Repository),
         .. request.Label is { } label ? new[] { $"--set={label}" } : [],
+        .. request.Retention?.Options(request.Repository!.Value) ?? [],
         "--log-level-console=info",
         "--log-level-stderr=off",
         "--log-timestamp",
     ];
+
+    private static IEnumerable<string> Annotations(IEnumerable<(string Key, string Value)> annotations) =>
+        annotations.Select(one => $"--annotation={one.Key}={one.Value}");
 
     private ObservingCommand Query(string? question, string[] arguments, TimeSpan? timeLimit = null) =>
         new(Program, [.. Config, .. arguments])

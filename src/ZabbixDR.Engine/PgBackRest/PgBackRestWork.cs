@@ -135,6 +135,18 @@ internal sealed class PgBackRestWork(PgBackRestCommands commands, IChangingNode 
             .ConfigureAwait(false);
     }
 
+    /// <summary>Changes the annotations of a set. An empty value removes one.</summary>
+    /// <exception cref="DrException">
+    /// <c>LockHeld</c>, those of <see cref="PgBackRestErrors.From"/> and of <see cref="INode"/>.
+    /// </exception>
+    public async Task AnnotateAsync(
+        PgBackRestBackup set, IEnumerable<(string Key, string Value)> annotations, CancellationToken cancellation)
+    {
+        var command = commands.Annotate(set.Repository, set.Label, annotations);
+        var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);
+        await RequireDoneAsync(command, result, cancellation).ConfigureAwait(false);
+    }
+
     private async Task RequireDoneAsync(ChangingCommand command, CommandResult result, CancellationToken cancellation)
     {
         if (result.ExitCode != 0)

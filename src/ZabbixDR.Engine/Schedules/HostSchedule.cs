@@ -41,6 +41,16 @@ public sealed class HostSchedule
         ? [$"{Node.Name} has no systemd, so cron starts the jobs. It skips a run that is due while the host is off."]
         : [];
 
+    /// <summary>A warning for each repository whose retention is applied by a job that would be removed.</summary>
+    public IEnumerable<string> StoppedExpiry =>
+        from repository in RepositoryHost.ReachedBy(_deployment.Topology, Node.Definition)
+        where repository.KeepsBackups && _files.Any(file =>
+            file is { Job: DrScheduledJob.FullBackup or DrScheduledJob.DiffBackup, Text: null, Found: not null })
+        select $"{Node.Name}: the backup jobs apply the retention of repository {repository.Number}, and pgBackRest "
+            + "alone removes no backup from it. To give the retention back to pgBackRest, remove keep, weekly, monthly "
+            + "and yearly from the topology file, connect again, and run Install-PgBackRestConfiguration -Merge. "
+            + "That command lists the kept backups that would be deleted.";
+
     /// <summary>What would change, one line for each file and timer.</summary>
     public IEnumerable<string> Changes =>
     [

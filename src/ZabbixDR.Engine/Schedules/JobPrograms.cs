@@ -49,6 +49,11 @@ internal sealed class JobPrograms(DeploymentSession deployment)
         var configuration = ShellQuoting.Quote([string.Join(' ', [.. files, $"{PgBackRestSources.Folder}/*.conf"])]);
         var stanza = ShellQuoting.Quote([deployment.Topology.PgBackRest.Stanza]);
         var functions = $"configuration={configuration} stanza={stanza}\n{NodeScript.Read("backup-jobs.sh")}\n";
+        if (RepositoryHost.ReachedBy(deployment.Topology, host.Node.Definition).Any(one => one.KeepsBackups))
+        {
+            functions += $"{KeepingJobs.Functions}\n";
+        }
+
         var jobs = string.Join('\n', host.Jobs.Select(time => Job(host.Node, time.Job)));
         return new HostFile(PathOn(host), Program(functions, jobs));
     }
@@ -96,16 +101,17 @@ internal sealed class JobPrograms(DeploymentSession deployment)
     {
         var type = job == DrScheduledJob.FullBackup ? PgBackRestBackupType.Full : PgBackRestBackupType.Diff;
         var request = new BackupRequest(type, repository.Number, BackupRequest.DefaultTimeLimit) { KeepsAll = true };
-        var expire = new ExpireRequest(null, repository.Number, ExpireRequest.DefaultTimeLimit);
-        var client = deployment.PgBackRest;
-        var commands = new NodeCommand[]
-        {
-            client.BackupCommand(node, request),
-            client.ReadCommand(node, repository.Number),
-            client.ExpireCommand(node, expire),
-            client.TryExpireCommand(node, expire),
-        };
-        var backUp = ShellQuoting.Quote(["back_up", .. commands.Select(AsUser)]);
+        var plain = new ExpireRequest(null, repository.Number, ExpireRequest.DefaultTimeLimit);
+        var commands = deployment.PgBackRest.On(node);
+        var info = AsUser(commands.Info(repository.Number));
+        var dryRun = AsUser(commands.TryExpire(plain.Counting(repository)));
+        var expire = !repository.KeepsBackups ? AsUser(commands.Expire(plain)) : KeepingJobs.Expire(
+            repository,
+            info,
+            dryRun,
+            AsUser(commands.Expire(plain.Guarded())),
+            AsUser(commands.Annotate(repository.Number)));
+        var backUp = ShellQuoting.Quote(["back_up", AsUser(commands.Backup(request)), info, expire, dryRun]);
         if (repository.Mount is null)
         {
             return backUp;

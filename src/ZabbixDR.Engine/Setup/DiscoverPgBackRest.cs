@@ -109,6 +109,13 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
 
         // Where pgBackRest's backup has done the expiring, the retention may be in that command's section only.
         var retention = file.Retention.FullText is null ? file.RetentionOfBackup : file.Retention;
+        if (retention.IsGuard)
+        {
+            found.Warn(key, $"pgBackRest removes no backup from repository {number}, as when ZabbixDR keeps backups "
+                + "there. Its real retention cannot be discovered. Correct full and diff, and add keep, weekly, "
+                + "monthly or yearly as they were. Until then, nothing expires.");
+        }
+
         var repository = new RepositorySettings
         {
             Number = number,

@@ -13,7 +13,7 @@ internal static class ReadinessIds
         // What loses data.
         "topology.current",
         "repository.shared", "cluster.checksum-failures", "backup.page-errors", "cluster.collation",
-        "backup.connections",
+        "backup.keep-guard", "backup.connections",
         "stanza.status", "archiver.status", "stanza.wal", "archiver.room", "backup.label", "backup.exists",
         "backup.due", "backup.full-age", "backup.age", "recovery.window", "schedule.verify",
 
@@ -22,7 +22,7 @@ internal static class ReadinessIds
         "etcd.peers", "service.enabled",
 
         // What is being used up.
-        "cluster.slots", "etcd.quota", "cluster.wraparound",
+        "cluster.slots", "etcd.quota", "cluster.wraparound", "backup.expiry",
 
         // What the next failure needs.
         "patroni.paused", "cluster.standby", "cluster.sync-standby", "zabbix.servers", "zabbix.database-path",

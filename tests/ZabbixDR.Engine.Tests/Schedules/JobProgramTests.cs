@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Schedules;
+using ZabbixDR.Engine.Tests.Backups.Keeping;
 using ZabbixDR.Engine.Tests.Nodes;
 using ZabbixDR.Engine.Tests.PgBackRest;
 using ZabbixDR.Engine.Tests.Scripts;
@@ -14,6 +15,8 @@ namespace ZabbixDR.Engine.Tests.Schedules;
 /// </summary>
 public sealed class JobProgramTests : IDisposable
 {
+    private const string KeepsBackups = "repository: { type: posix, path: /r, retention: { full: 2, keep: true } }";
+
     private readonly StandInPrograms _programs = new();
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("zabbixdr-jobs-");
 
@@ -107,6 +110,48 @@ public sealed class JobProgramTests : IDisposable
 
         Assert.Equal(isExpired, Calls.Contains("expire", StringComparison.Ordinal));
         Assert.Equal(!isExpired, Log.Contains("Nothing was expired", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_set_that_is_protected_while_another_one_is_removed_stays()
+    {
+        var repository = SetKeeping("F2027-01-01 F2027-01-02 F2027-01-08 F2027-01-15");
+        repository.Sets.RemoveAt(1);
+        repository.Sets[0].Annotations["zabbixdr-keep"] = "forever";
+        File.WriteAllText(InFolder("info.1"), repository.Info);
+        repository.Sets[0].Annotations["zabbixdr-past-retention"] = "y";
+        File.WriteAllText(InFolder("info.2"), repository.Info);
+
+        Assert.Equal(0, await RunAsync(settings: KeepsBackups));
+
+        Assert.Collection(
+            Calls.Split('\n')[..^1],
+            call => Assert.Matches("--repo=1 --repo1-retention-full=9999999 .* expire --set=20270102-000000F$", call),
+            call => Assert.Matches("--repo=1 .* annotate --set=20270101-000000F --annotation=", call),
+            call => Assert.Matches("-full=9999999 .*-diff=9999999 .* expire --repo1-retention-archive=2 ", call));
+    }
+
+    [Theory]
+    [InlineData("F2027-01-01 F2027-01-08 F2027-01-15", "ERROR: pgBackRest's expire --set=20270101-000000F had no", 1)]
+    [InlineData("F2027-01-01 F2027-01-08=soon F2027-01-15", "ERROR: the mark of 20270108-000000F cannot be read", 0)]
+    public async Task An_expiry_that_cannot_go_on_fails_the_job(string sets, string message, int changes)
+    {
+        SetKeeping(sets);
+
+        Assert.Equal(1, await RunAsync(settings: KeepsBackups));
+
+        Assert.Contains(message, Log, StringComparison.Ordinal);
+        Assert.Equal(changes, Calls.Count(sign => sign == '\n'));
+    }
+
+    [Fact]
+    public async Task An_old_kept_set_does_not_let_the_last_recent_valid_one_expire()
+    {
+        SetKeeping("F2026-01-01=forever F2027-01-01 F2027-01-08! F2027-01-15");
+
+        Assert.Equal(0, await RunAsync(settings: KeepsBackups));
+
+        Assert.Equal("", Calls);
     }
 
     [Fact]
@@ -256,7 +301,7 @@ public sealed class JobProgramTests : IDisposable
     [ProgramFact("shellcheck", "shellcheck")]
     public async Task The_assembled_program_passes_ShellCheck()
     {
-        var findings = await ShellCheck.FindAsync([new InlineScript("program", 1, await ProgramAsync(""))]);
+        var findings = await ShellCheck.FindAsync([new InlineScript("program", 1, await ProgramAsync(KeepsBackups))]);
 
         // The program lacks the comments of backup-jobs.sh, which disable 2086 and 2254. Nested quoting causes 1003.
         Assert.DoesNotContain(findings, finding => finding.Code is not (2086 or 2254 or 1003));
@@ -289,6 +334,27 @@ public sealed class JobProgramTests : IDisposable
             case $* in *--dry-run*) exec cat {InFolder("dry-run")} ;; esac
             for job; do :; done; echo $job >>{InFolder("calls")}; [ $job != info ] || cat {InFolder("info")}
             """);
+    }
+
+    // Only changes count as calls. After the Nth one, info prints the file info.N if there is one.
+    private ModelRepository SetKeeping(string sets)
+    {
+        var repository = ExpiryCaseTests.Make(ModelRepository.WithKeep(), sets);
+        File.WriteAllText(InFolder("info"), repository.Info);
+        File.WriteAllText(InFolder("dry-run"), repository.DryRun);
+        _programs.Add(
+            "pgbackrest",
+            $"""
+            cd {_folder.FullName}
+            case $* in
+            *--repo1-retention-full=2*--dry-run*) exec cat dry-run ;;
+            *' info') exec cat info ;;
+            *' backup') exit ;;
+            esac
+            echo "$*" >>calls
+            next=info.$(wc -l <calls); [ ! -e $next ] || cp $next info
+            """);
+        return repository;
     }
 
     // root: the program changes to no other user then.

@@ -15,6 +15,35 @@ public sealed class TopologyReaderTests
     private static string Whole { get; } = File.ReadAllText(
         Path.Combine(AppContext.BaseDirectory, "Topology", "whole.yaml"));
 
+    [Theory]
+    [InlineData("full: 2, monthly: 12", "monthly: 6", 6, true)]
+    [InlineData("full: 2, monthly: 12", "days: 7", 12, true)]
+    [InlineData("full: 2, monthly: 12", "monthly: 0", 0, false)]
+    [InlineData("full: 2, monthly: 12", "keep: false", null, false)]
+    [InlineData("full: 2, keep: false", "monthly: 3", 3, true)]
+    [InlineData("full: 2, keep: true", "diff: 3", null, true)]
+    [InlineData("full: 2", "diff: 3", null, false)]
+    public void A_repository_inherits_which_backups_are_kept(string ofAll, string own, int? monthly, bool keeps)
+    {
+        var settings = Read(WithRetention(ofAll, own)).Require().PgBackRest!;
+
+        var repository = settings.Repositories.Single();
+        Assert.Equal((monthly, keeps), (repository.RetentionMonthly, repository.KeepsBackups));
+    }
+
+    [Theory]
+    [InlineData("keep: true", "diff: 3", "also needs full or days")]
+    [InlineData("diff: 3", "yearly: 3", "also needs full or days")]
+    [InlineData("full: 2", "weekly: 3, keep: false", "turns those off")]
+    [InlineData("full: 2", "weekly: -1", "weekly")]
+    public void A_retention_that_cannot_keep_backups_is_refused(string ofAll, string own, string message) =>
+        Assert.Matches(message, Assert.Throws<DrException>(() => Read(WithRetention(ofAll, own)).Require()).Message);
+
+    private static string WithRetention(string ofAll, string own) => string.Join(
+        '\n',
+        With($"repository: {{ type: posix, path: /backup, retention: {{ {own} }} }}").Split('\n')
+            .Select(line => line.Split(':')[0] == "  retention" ? $"  retention: {{ {ofAll} }}" : line));
+
     [Fact]
     public void Every_key_of_the_example_reaches_its_record()
     {

@@ -17,11 +17,28 @@ internal sealed class ConfigurationLosses(ConfigurationText before, Configuratio
     ];
 
     /// <summary>The changes to a repository's retention that the changed lines do not make obvious.</summary>
-    public IEnumerable<string> OfRetention(int repository)
+    /// <param name="repository">The repository's number.</param>
+    /// <param name="applied">The retention that ZabbixDR applies instead of the file's; null for none.</param>
+    public IEnumerable<string> OfRetention(int repository, Retention? applied = null)
     {
         var (old, @new) = (Retention.In(before, stanza, repository), Retention.In(after, stanza, repository));
         old = old.FullText is null ? Retention.In(before, stanza, repository, "backup") : old;
         var name = $"repository {repository}";
+        if (old.IsGuard && @new.FullText is not null)
+        {
+            yield break;
+        }
+
+        if (applied is not null)
+        {
+            @new = @new with { Full = applied.Full, Days = applied.Days, Diff = applied.Diff };
+            if (old.Diff is { } diff && applied.Diff is null)
+            {
+                yield return $"{name} loses its retention of {diff} differential backups. To keep it, add diff: {diff} "
+                    + "to the retention in the topology file.";
+            }
+        }
+
         if (old.FullText is not null && Retention.In(after, stanza, repository, "backup").FullText is null
             && @new.FullText is null)
         {

@@ -41,6 +41,10 @@ internal sealed record Retention(int? Full, int? Days, int? Diff)
         _ => null,
     };
 
+    /// <summary>The limits of the sets, such as "2 full backups and 14 differential backups".</summary>
+    public string SetsText => string.Join(
+        " and ", new[] { FullText, Diff is { } diff ? Counted(diff, "differential backup") : null }.OfType<string>());
+
     /// <summary>The retention of WAL with its unit; null if it has none of its own.</summary>
     public string? ArchiveText => Archive is not { } archive ? null : Counted(archive, ArchiveType switch
     {
@@ -76,6 +80,20 @@ internal sealed record Retention(int? Full, int? Days, int? Diff)
             Archive = Number("archive") ?? (type == PgBackRestBackupType.Diff ? diff : null),
             ArchiveType = type,
         };
+    }
+
+    /// <summary>The options that override the retention in pgbackrest.conf.</summary>
+    public IEnumerable<string> Options(int repository)
+    {
+        var prefix = $"--repo{repository}-retention";
+        string[] archive = Archive is null ? [] : [$"{prefix}-archive={Archive}", $"{prefix}-archive-type=full"];
+        return
+        [
+            $"{prefix}-full={Full ?? Days ?? Unlimited}",
+            $"{prefix}-full-type={(Days is null ? "count" : "time")}",
+            $"{prefix}-diff={Diff ?? Unlimited}",
+            .. archive,
+        ];
     }
 
     private static string Counted(int number, string unit) =>

@@ -26,12 +26,20 @@ public sealed record KeepMark(DateTimeOffset? Until, string? Reason)
     /// <summary>The annotations that remove a mark. An empty value removes an annotation.</summary>
     internal static IReadOnlyList<(string Key, string Value)> Removal { get; } = [(Key, ""), (ReasonKey, "")];
 
+    internal static IReadOnlyList<(string Key, string Value)> PastRetention { get; } = [(PastRetentionKey, "y")];
+
     /// <summary>The annotations that set this mark, and replace an earlier one.</summary>
     internal IReadOnlyList<(string Key, string Value)> Annotations =>
     [
         (Key, Until?.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture) ?? Forever),
         (ReasonKey, Reason ?? ""),
     ];
+
+    /// <summary>"for good", or "until" and the time.</summary>
+    internal string Period => PeriodOf(Until);
+
+    internal static string PeriodOf(DateTimeOffset? until) =>
+        until is { } time ? $"until {time.UtcDateTime:u}" : "for good";
 
     /// <summary>The mark of a set; null if it has none, or one that cannot be read.</summary>
     internal static KeepMark? Of(PgBackRestBackup set)

@@ -43,8 +43,11 @@ internal static class KeptSets
     }
 
     /// <summary>Says until when and why a set is kept, such as "kept for good: yearly audit".</summary>
-    public static string Text(PgBackRestBackup set) =>
-        $"kept {(set.KeptUntil is { } until ? $"until {until.UtcDateTime:u}" : "for good")}: {set.KeepReason}";
+    public static string Text(PgBackRestBackup set) => $"kept {KeepMark.PeriodOf(set.KeptUntil)}: {set.KeepReason}";
+
+    /// <summary>Whether a mark keeps a set: its own, or that of a set that depends on it.</summary>
+    public static bool IsByMark(PgBackRestBackup set) =>
+        (set.KeptAs & (PgBackRestKeep.Protected | PgBackRestKeep.Dependency | PgBackRestKeep.UnreadableMark)) != 0;
 
     private static PgBackRestBackup With(PgBackRestBackup set, List<Reason> reasons)
     {

@@ -12,14 +12,21 @@ namespace ZabbixDR.Engine.PgBackRest.Output;
 internal sealed partial record ExpireReport(
     IReadOnlyList<(int Repository, string Label)> Sets, IReadOnlyList<string> Wal)
 {
+    /// <summary>The repositories that have a retention of WAL among the options that pgBackRest lists.</summary>
+    public IReadOnlyList<int> WithWalRetention { get; init; } = [];
+
     /// <summary>Reads the lines that pgBackRest logged at level info.</summary>
     public static ExpireReport Read(IEnumerable<string> lines)
     {
         var sets = new List<(int, string)>();
-        var wal = new List<string>();
+        var (wal, withRetention) = (new List<string>(), new List<int>());
         foreach (var text in lines.Select(ConsoleLine.Read).OfType<ConsoleLine>().Select(line => line.Text))
         {
-            if (Expired().Match(text) is { Success: true } set)
+            if (text.Contains("command begin", StringComparison.Ordinal))
+            {
+                withRetention.AddRange(WalRetention().Matches(text).Select(Number));
+            }
+            else if (Expired().Match(text) is { Success: true } set)
             {
                 sets.AddRange(set.Groups["labels"].Value.Split(", ").Select(label => (Number(set), label)));
             }
@@ -30,7 +37,7 @@ internal sealed partial record ExpireReport(
             }
         }
 
-        return new ExpireReport([.. sets.OrderBy(set => set)], wal);
+        return new ExpireReport([.. sets.OrderBy(set => set)], wal) { WithWalRetention = withRetention };
     }
 
     private static int Number(Match match) =>
@@ -44,4 +51,7 @@ internal sealed partial record ExpireReport(
     [GeneratedRegex(@"repo(?<repo>\d{1,3}): (?<archive>\S+) remove archive, "
         + @"start = (?<start>[0-9A-F]+), stop = (?<stop>[0-9A-F]+)$")]
     private static partial Regex Removed();
+
+    [GeneratedRegex(@" --repo(?<repo>\d{1,3})-retention-archive=")]
+    private static partial Regex WalRetention();
 }

@@ -13,6 +13,7 @@ namespace ZabbixDR.Commands.Backups;
 /// <remarks>
 /// <para>It asks pgBackRest on the leader. If it finds no leader, it asks the first node with role postgres or
 /// repository that answers. Source names the node.</para>
+/// <para>For a set that is kept beyond the retention, KeepReason says why, and KeptUntil until when.</para>
 /// <para>A repository that cannot be read, or that does not contain the stanza, is an error and never an empty
 /// list.</para>
 /// </remarks>
@@ -27,6 +28,10 @@ namespace ZabbixDR.Commands.Backups;
 /// <example>
 /// <code>Get-PgBackRestBackup -Last 3 | Select-Object Label, Age</code>
 /// <para>Shows how old the three newest sets are.</para>
+/// </example>
+/// <example>
+/// <code>Get-PgBackRestBackup | Where-Object IsKept | Select-Object Label, KeptUntil, KeepReason</code>
+/// <para>Lists the protected, weekly, monthly and yearly backups.</para>
 /// </example>
 /// <example>
 /// <code>Get-PgBackRestBackup -EligibleFor '2026-03-14 02:40:00+00' -Latest</code>

@@ -22,6 +22,9 @@ namespace ZabbixDR.Commands.Backups;
 /// <para>A warning names each setting that the node would lose, a retention that changes between days and backups, and
 /// a PGBACKREST_ variable that overrides the file. If a repository gets another path or bucket, the command says so
 /// before it writes anything.</para>
+/// <para>If a repository's retention has keep, weekly, monthly or yearly, the file gets an unlimited retention, because
+/// pgBackRest would delete kept backups. If you remove these keys again, a warning lists the backups that pgBackRest
+/// will delete, and the command needs -Force.</para>
 /// <para>A copy of the old file stays beside the new one. The new file belongs to the database user and has mode 0640.
 /// A second run changes nothing.</para>
 /// <para>Repository hosts come first, because the other nodes reach the repository through them. They connect with
@@ -58,8 +61,9 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
     public SwitchParameter Merge { get; set; }
 
     /// <summary>
-    /// Writes the file even if a repository cannot be reached for the test (RepositoryUnproven). A repository that its
-    /// passphrase does not open is still refused.
+    /// Writes the file even if a repository cannot be reached for the test (RepositoryUnproven), or if pgBackRest will
+    /// then delete kept backups (KeptBackupsUnguarded). A repository that its passphrase does not open is still
+    /// refused.
     /// </summary>
     [Parameter]
     public SwitchParameter Force { get; set; }

@@ -1,6 +1,7 @@
 using System.Management.Automation;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
 
@@ -24,8 +25,8 @@ namespace ZabbixDR.Commands.Backups;
 /// </list>
 /// <para>At the end it reads the new set back from the repository. It returns the set only if the set is there, all its
 /// WAL is archived, and no page checksum is wrong (BackupHasPageErrors). Only then do old sets expire, by the retention
-/// in the node's own configuration. While the database has damaged pages, nothing expires, so that the last set without
-/// page errors stays.</para>
+/// in the node's own configuration, or by that of the topology if the repository keeps backups. While the database has
+/// damaged pages, nothing expires, so that the last set without page errors stays.</para>
 /// <para>Ctrl+C stops pgBackRest on the node and releases its lock. The next backup can resume from there. If there is
 /// no set that a differential or incremental backup can build on, pgBackRest takes a full backup and warns.</para>
 /// </remarks>
@@ -39,10 +40,15 @@ namespace ZabbixDR.Commands.Backups;
 /// end.</para>
 /// </example>
 /// <example>
+/// <code>Invoke-PgBackRestBackup -Type Full -KeepUntil 2030-06-30 -KeepReason 'Before the upgrade'</code>
+/// <para>Takes a backup that stays until that day, whatever the retention is.</para>
+/// </example>
+/// <example>
 /// <code>Invoke-PgBackRestBackup -Type Full -WhatIf</code>
 /// <para>Shows the node and the command that would run there. Changes nothing.</para>
 /// </example>
 /// <seealso cref="GetPgBackRestBackupCommand"/>
+/// <seealso cref="ProtectPgBackRestBackupCommand"/>
 /// <seealso cref="Recovery.InvokePgRestoreDrillCommand"/>
 /// <seealso cref="Schedules.InstallDrScheduleCommand"/>
 /// <seealso cref="Checks.DebugDrDeploymentCommand"/>
@@ -90,6 +96,23 @@ public sealed class InvokePgBackRestBackupCommand : DeploymentCmdlet
     [Parameter]
     public SwitchParameter SkipSpaceCheck { get; set; }
 
+    /// <summary>
+    /// Keeps the new backup beyond the retention, as Protect-PgBackRestBackup does: for good, or until -KeepUntil.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter Keep { get; set; }
+
+    /// <summary>
+    /// Keeps the new backup until a date such as 2030-06-30, which lasts to the end of that day in UTC, or until a time
+    /// with an offset. Implies -Keep.
+    /// </summary>
+    [Parameter, Moment, ValidateNotNullOrEmpty]
+    public string? KeepUntil { get; set; }
+
+    /// <summary>Why the new backup is kept: one line of up to 200 characters. Implies -Keep.</summary>
+    [Parameter, ValidateLength(1, 200), Form(TextForm.OneLine)]
+    public string? KeepReason { get; set; }
+
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
@@ -97,6 +120,7 @@ public sealed class InvokePgBackRestBackupCommand : DeploymentCmdlet
         {
             WaitLimit = Wait ? WaitTimeout : null,
             SkipSpaceCheck = SkipSpaceCheck,
+            Keep = Keep || (KeepUntil ?? KeepReason) is not null ? KeepArguments.Read(KeepUntil, KeepReason) : null,
         };
         var backup = await TakeBackup.PrepareAsync(Deployment, request, cancellation);
         if (AskToChange($"{backup.Node.Name}, stanza {backup.Stanza}", backup.Action) is not { } permit)

@@ -13,12 +13,16 @@ namespace ZabbixDR.Commands.Backups;
 /// </summary>
 /// <remarks>
 /// <para>With a label or a piped set, it removes this set, the sets that depend on it, and the WAL that no other set
-/// needs. Without them, it applies the retention in the node's own pgbackrest.conf, as each backup does too.</para>
+/// needs. Without them, it applies the retention in the node's own pgbackrest.conf, as each backup does too. If a
+/// repository keeps backups, it applies the retention of the topology, and -WhatIf also lists what stays, and
+/// why.</para>
 /// <para>Before it asks you, it lists what would be removed, from a dry run of pgBackRest, and the exact command.
 /// Afterwards it reads the repositories again: the listed sets must be gone and nothing else (ExpiryUnproven). It
 /// returns the removed sets.</para>
 /// <para>It never removes the only full set of the database in a repository (LastFullBackup) or the last set without
 /// page errors (SoundBackupsNeeded). Without a label, it removes nothing while the newest set has page errors.</para>
+/// <para>It never removes a protected set, or a set that a protected one depends on (BackupKept). A weekly, monthly or
+/// yearly backup is removed only if you name it and add -Force.</para>
 /// <para>It refuses while another pgBackRest works on the stanza on any node (LockHeld), or while a recovery run holds
 /// the node (RunHoldsNode).</para>
 /// </remarks>
@@ -73,6 +77,14 @@ public sealed class RemovePgBackRestBackupCommand : DeploymentCmdlet
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = ExpireRequest.DefaultTimeLimit;
 
+    /// <summary>
+    /// Removes a set even if it is a weekly, monthly or yearly backup. A protected set needs Unprotect-PgBackRestBackup
+    /// first.
+    /// </summary>
+    [Parameter(ParameterSetName = "Label")]
+    [Parameter(ParameterSetName = "Piped")]
+    public SwitchParameter Force { get; set; }
+
     /// <inheritdoc/>
     protected override Task ProcessAsync(CancellationToken cancellation)
     {
@@ -96,7 +108,7 @@ public sealed class RemovePgBackRestBackupCommand : DeploymentCmdlet
         {
             if (set.Stanza != Deployment.PgBackRest.Stanza)
             {
-                WriteFailure(ExpireBackups.StanzaDiffers(set, Deployment.PgBackRest.Stanza));
+                WriteFailure(ExpireBackups.StanzaDiffers(set, Deployment.PgBackRest.Stanza, "Removing"));
             }
             else if (!gone.Contains((set.Repository, set.Label)))
             {
@@ -111,14 +123,16 @@ public sealed class RemovePgBackRestBackupCommand : DeploymentCmdlet
     {
         try
         {
-            var work = await ExpireBackups.PrepareAsync(Deployment, request, cancellation);
+            var work = await ExpireBackups.PrepareAsync(Deployment, request with { Force = Force }, cancellation);
             if (!work.IsNeeded)
             {
-                WriteVerbose($"{work.Title}: there is nothing to remove.");
+                Action<string> tell = work.Staying.Count > 0 ? text => Say(text) : WriteVerbose;
+                tell(string.Join('\n', [$"{work.Title}: there is nothing to remove.", .. work.Staying]));
             }
             else if (AskToChange(work.Text, "Remove this?", work.Title) is { } permit)
             {
                 var removed = await work.RunAsync(permit, Messages(), cancellation);
+                Say(removed.Count == 0 ? "Removed only WAL." : $"Removed {string.Join(", ", removed)}.");
                 WriteObject(removed, enumerateCollection: true);
                 return removed;
             }

@@ -8,7 +8,8 @@ namespace ZabbixDR.Commands.Schedules;
 /// <remarks>
 /// It removes their files and timers, and what is known of their last runs. Backups, snapshots and archives stay. A job
 /// that is running now continues. To stop a single job permanently, set its time to never in section schedule of the
-/// topology, and run Install-DrSchedule.
+/// topology, and run Install-DrSchedule. If a repository keeps backups, these jobs apply its retention, and a warning
+/// says how to give that back to pgBackRest.
 /// </remarks>
 /// <example>
 /// <code>Uninstall-DrSchedule</code>
@@ -29,6 +30,13 @@ namespace ZabbixDR.Commands.Schedules;
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium, DefaultParameterSetName = "Node")]
 public sealed class UninstallDrScheduleCommand : ScheduleCmdlet
 {
+    /// <inheritdoc/>
+    protected override Task<HostSchedule> PrepareAsync(HostSchedule schedule, CancellationToken cancellation)
+    {
+        AddHostWarnings(schedule.Node.Name, schedule.ToRemove(ChosenOn(schedule)).StoppedExpiry);
+        return Task.FromResult(schedule);
+    }
+
     /// <inheritdoc/>
     protected override async Task WorkAsync(HostSchedule schedule, CancellationToken cancellation)
     {

@@ -1,0 +1,118 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.PgBackRest.Keeping;
+using ZabbixDR.Engine.PgBackRest.Output;
+
+namespace ZabbixDR.Engine.Backups.Keeping;
+
+/// <summary>
+/// One removal by pgBackRest: of a named set, or of the sets beyond the retention. If a repository keeps backups, the
+/// retention is applied set by set.
+/// </summary>
+/// <param name="Request">What to remove.</param>
+/// <param name="Report">pgBackRest's dry run, which ignores what is kept.</param>
+/// <param name="Plan">The steps that spare the kept sets; null if one command of pgBackRest does it all.</param>
+internal sealed record Expiry(ExpireRequest Request, ExpireReport Report, ExpiryPlan? Plan)
+{
+    /// <summary>The sets that will be removed.</summary>
+    public IEnumerable<(int Repository, string Label)> Sets =>
+        Plan?.Expiring.Select(set => (set.Repository, set.Label)) ?? Report.Sets;
+
+    /// <summary>The command that removes the WAL, which is the last step of a plan.</summary>
+    public ExpireRequest OfWal => Plan is null ? Request : Request.Guarded(Plan.WalOfFulls);
+
+    /// <summary>Finds out what a request would remove. Changes nothing.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="node">The node on which pgBackRest runs.</param>
+    /// <param name="request">The request.</param>
+    /// <param name="content">The content of the repositories, just read.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    /// <exception cref="DrException">
+    /// <c>BackupKept</c>, <c>KeepMarkUnreadable</c>, the failures of the content, and those of the dry run.
+    /// </exception>
+    public static async Task<IReadOnlyList<Expiry>> PrepareAsync(
+        DeploymentSession deployment, INode node, ExpireRequest request, StanzaContent content,
+        CancellationToken cancellation)
+    {
+        var (client, sets) = (deployment.PgBackRest, content.Backups);
+        var repositories = deployment.Topology.PgBackRest!.Repositories
+            .Where(one => one.Number == (request.Repository ?? one.Number)).ToList();
+        if (request.Label is not null || (!repositories.Exists(one => one.KeepsBackups) && !sets.Any(IsKeptHere)))
+        {
+            var report = await client.TryExpireAsync(node, request, cancellation).ConfigureAwait(false);
+            var kept = RequireRead(content, report.Sets.Select(set => set.Repository)).FirstOrDefault(
+                set => report.Sets.Contains((set.Repository, set.Label)) && IsRefused(set, request));
+            return kept is null ? [new(request, report, null)] : throw KeepErrors.BackupKept(node.Name, request, kept);
+        }
+
+        var expiries = new List<Expiry>();
+        var reached = RepositoryHost.ReachedBy(deployment.Topology, node.Definition);
+        foreach (var repository in request.Repository is null ? reached : repositories)
+        {
+            var own = (request with { Repository = repository.Number }).Counting(repository);
+            var report = await client.TryExpireAsync(node, own, cancellation).ConfigureAwait(false);
+            var number = repository.Number;
+            var plan = Readable(node, new ExpiryPlan(number, RequireRead(content, number), report));
+            expiries.Add(new(own, report, repository.KeepsBackups || plan.Sets.Any(IsKeptHere) ? plan : null));
+        }
+
+        return expiries;
+
+        bool IsKeptHere(PgBackRestBackup set) => set.IsKept && set.Repository == (request.Repository ?? set.Repository);
+    }
+
+    /// <summary>The command lines, in order.</summary>
+    public IEnumerable<ChangingCommand> Commands(PgBackRestCommands commands) =>
+    [
+        .. (Plan?.ToAnnotate ?? []).Select(set => commands.Annotate(set.Repository, set.Label, KeepMark.PastRetention)),
+        .. (Plan?.ToRemove ?? []).Select(set => commands.Expire(Removal(set))),
+        commands.Expire(OfWal),
+    ];
+
+    /// <summary>Removes the sets and their WAL.</summary>
+    /// <exception cref="DrException">
+    /// <c>BackupKept</c> and <c>KeepMarkUnreadable</c> if a mark has changed meanwhile; those of
+    /// <see cref="PgBackRestWork.ExpireAsync"/>.
+    /// </exception>
+    public async Task RunAsync(
+        PgBackRestClient client, IChangingNode node, IProgress<OperationMessage>? messages,
+        CancellationToken cancellation)
+    {
+        var work = client.WorkOn(node);
+        foreach (var set in Plan?.ToAnnotate ?? [])
+        {
+            await work.AnnotateAsync(set, KeepMark.PastRetention, cancellation).ConfigureAwait(false);
+        }
+
+        // A set can be protected while another one is being removed, so the marks are read again each time.
+        foreach (var set in Plan?.ToRemove ?? [])
+        {
+            var content = await client.ReadAsync(node, set.Repository, cancellation).ConfigureAwait(false);
+            var now = Readable(node, Plan!.With(RequireRead(content, set.Repository)));
+            if (now.Sets.FirstOrDefault(one => one.Label == set.Label) is { IsKept: true } kept)
+            {
+                throw KeepErrors.BackupKept(node.Name, Removal(set), kept);
+            }
+
+            await work.ExpireAsync(Removal(set), messages, cancellation).ConfigureAwait(false);
+        }
+
+        await work.ExpireAsync(OfWal, messages, cancellation).ConfigureAwait(false);
+    }
+
+    private ExpireRequest Removal(PgBackRestBackup set) => Request.Guarded() with { Label = set.Label };
+
+    // Without the sets of a repository, its marks are unknown.
+    private static IEnumerable<PgBackRestBackup> RequireRead(StanzaContent content, params IEnumerable<int> numbers) =>
+        content.Failures is [var failure, ..] && numbers.Except(content.Repositories).Any()
+            ? throw failure
+            : content.Backups;
+
+    private static ExpiryPlan Readable(INode node, ExpiryPlan plan) =>
+        plan.Unreadable is { } set ? throw KeepErrors.KeepMarkUnreadable(node.Name, set) : plan;
+
+    private static bool IsRefused(PgBackRestBackup set, ExpireRequest request) =>
+        request.Force ? KeptSets.IsByMark(set) : set.IsKept;
+}

@@ -1,0 +1,74 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Config;
+using ZabbixDR.Engine.PgBackRest.Keeping;
+
+namespace ZabbixDR.Engine.Backups.Keeping;
+
+/// <summary>What it means for a repository's kept sets that a node gets another pgbackrest.conf.</summary>
+/// <param name="deployment">The deployment.</param>
+/// <param name="node">The node.</param>
+/// <param name="before">The text of all files before the change.</param>
+/// <param name="after">The text of all files after it.</param>
+internal sealed class GuardChange(
+    DeploymentSession deployment, INode node, ConfigurationText before, ConfigurationText after)
+{
+    private IEnumerable<RepositorySettings> Repositories =>
+        RepositoryHost.ReachedBy(deployment.Topology, node.Definition);
+
+    /// <summary>A sentence for each repository whose retention ZabbixDR takes over.</summary>
+    public IEnumerable<string> Takeovers =>
+        from one in Repositories
+        where one.KeepsBackups && !WasGuarded(one)
+        select $"pgBackRest's own backup and expire no longer remove backups from repository {one.Number}. "
+            + "ZabbixDR's jobs and commands apply the retention instead, so run Install-DrSchedule next.";
+
+    /// <summary>A clause for each repository whose kept sets pgBackRest will delete, with their labels.</summary>
+    public async Task<IReadOnlyList<string>> FindLossesAsync(CancellationToken cancellation)
+    {
+        var losses = new List<string>();
+        foreach (var repository in Repositories.Where(WasGuarded))
+        {
+            if (RetentionGuard.RemovingIn(after, deployment.PgBackRest.Stanza, repository.Number) is { } retention)
+            {
+                var (loss, failure) = await DrException
+                    .TryAsync(() => ReadLossAsync(repository.Number, retention, cancellation)).ConfigureAwait(false);
+                losses.Add(loss ?? $"{Handover(repository.Number, retention)}. It is unknown which "
+                    + $"backups it will delete: {failure!.Finding}");
+            }
+        }
+
+        return [.. losses.Where(loss => loss.Length > 0)];
+    }
+
+    /// <summary>The clause for one repository; empty if it has no kept set.</summary>
+    internal static string Describe(ExpiryPlan plan, Retention retention)
+    {
+        var kept = plan.Sets.Where(set => set.IsKept || set.IsPastRetention).ToLookup(plan.IsDue);
+        string Labels(bool isDue) => string.Join(", ", kept[isDue].Select(set => set.Label));
+        return kept.Count == 0 ? "" : Handover(plan.Repository, retention)
+            + (kept.Contains(true) ? $". The next backup deletes the kept backups {Labels(true)}" : "")
+            + (kept.Contains(false) ? $". These are deleted when the retention passes them: {Labels(false)}" : "");
+    }
+
+    private static string Handover(int repository, Retention retention) =>
+        $"pgBackRest takes the retention of repository {repository} back, and keeps only {retention.SetsText}";
+
+    private bool WasGuarded(RepositorySettings repository) =>
+        Retention.In(before, deployment.PgBackRest.Stanza, repository.Number).IsGuard;
+
+    private async Task<string> ReadLossAsync(int repository, Retention retention, CancellationToken cancellation)
+    {
+        var client = deployment.PgBackRest;
+        var content = await client.ReadAsync(node, repository, cancellation).ConfigureAwait(false);
+        var request = new ExpireRequest(null, repository, PgBackRestClient.DefaultTimeLimit)
+        {
+            Retention = retention with { Archive = Retention.Unlimited },
+        };
+        var report = content.Failures is [var failure, ..]
+            ? throw failure
+            : await client.TryExpireAsync(node, request, cancellation).ConfigureAwait(false);
+        return Describe(new ExpiryPlan(repository, content.Backups, report), retention);
+    }
+}

@@ -1,0 +1,48 @@
+using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+
+namespace ZabbixDR.Engine.Schedules;
+
+/// <summary>The part of the backup jobs that applies the retention of a repository that keeps backups.</summary>
+internal static partial class KeepingJobs
+{
+    /// <summary>The shell functions.</summary>
+    public static string Functions { get; } = $"expiry_program={ShellQuoting.Quote([NodeScript.Read("expiry.awk")])}\n"
+        + NodeScript.Read("keeping-jobs.sh");
+
+    /// <summary>The call that expires a repository's sets. The other arguments are command lines.</summary>
+    public static string Expire(
+        RepositorySettings repository, string info, string dryRun, string expire, string annotate) =>
+        $"expire_unkept {RulesOf(repository)} {ShellQuoting.Quote([info, dryRun, expire, annotate])}";
+
+    /// <summary>The retention as one word, such as <c>repo=1,full=2,monthly=12</c>.</summary>
+    public static string RulesOf(RepositorySettings repository)
+    {
+        (string Name, int? Count)[] rules =
+        [
+            ("repo", repository.Number), ("full", repository.RetentionFull), ("days", repository.RetentionDays),
+            ("diff", repository.RetentionDiff), ("weekly", repository.RetentionWeekly),
+            ("monthly", repository.RetentionMonthly), ("yearly", repository.RetentionYearly),
+        ];
+        return string.Join(',', rules.Where(rule => rule.Count > 0).Select(rule => $"{rule.Name}={rule.Count}"));
+    }
+
+    /// <summary>Reads the rules that a node's installed jobs apply; null if it has no jobs.</summary>
+    /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
+    public static async Task<IReadOnlyList<string>?> ReadRulesAsync(
+        DeploymentSession deployment, INode node, CancellationToken cancellation)
+    {
+        var path = new JobPrograms(deployment).PathOn(new ScheduledHost(node, [], IsManagement: false));
+        var read = new ObservingCommand("sh", "-c", "[ ! -e \"$1\" ] || cat -- \"$1\"", "sh", path)
+        {
+            Title = $"cat {path}",
+        };
+        var program = (await node.RunAsync(read, cancellation).ConfigureAwait(false)).Output;
+        return program.Length == 0 ? null : [.. Rules().Matches(program).Select(match => match.Value).Distinct()];
+    }
+
+    [GeneratedRegex("(?<=expire_unkept )repo=[a-z0-9,=]+")]
+    private static partial Regex Rules();
+}

@@ -1,0 +1,107 @@
+# Plans the expiry of a repository that keeps backups. KeptSets.cs and ExpiryPlan.cs have the same rules.
+# Input: the JSON of pgbackrest info for the repository, with one token on each line.
+# Variables: rules (such as repo=1,full=2,monthly=12), now (Unix time), due (the labels that the retention has passed),
+# and has_archive (1 if pgbackrest.conf has a retention for WAL).
+# Output: one step on each line: annotate or expire, and its options.
+
+$0 == "{" || $0 == "[" {
+    name[++depth] = ""
+    is_value = 0
+    if (depth == 4 && name[2] == "backup") sets++
+    next
+}
+$0 == "}" || $0 == "]" { depth--; next }
+$0 == ":" { name[depth] = text; is_value = 1; next }
+{
+    text = $0
+    gsub(/^"|"$/, "", text)
+    if (is_value && depth >= 4 && name[2] == "backup") field[sets, depth == 4 ? name[4] : name[4] "." name[5]] = text
+    is_value = 0
+}
+
+function fail(reason) {
+    print "ERROR: " reason " Nothing was expired."
+    exit 1
+}
+
+# Months are counted from January of the year 0.
+function days_in(month,    year) {
+    year = int(month / 12)
+    if (month % 12 != 1) return substr("303232332323", month % 12 + 1, 1) + 28
+    return year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) ? 29 : 28
+}
+
+# Numbers the periods of the calendar in UTC. The first of January 1970 was a Thursday.
+function period_of(tier, time,    day, month) {
+    day = int(time / 86400)
+    if (tier == "weekly") return int((day + 3) / 7)
+    for (month = 1970 * 12; day >= days_in(month); month++) day -= days_in(month)
+    return tier == "monthly" ? month : int(month / 12)
+}
+
+# Returns the Unix time at which a mark ends, or -1 if it cannot be read.
+function end_of(mark,    part, month, day) {
+    if (mark == "forever") return now
+    if (length(mark) == 10) mark = mark "T23:59:59Z"
+    if (mark !~ /^[0-9][0-9][0-9][0-9]-(0[1-9]|1[0-2])-[0-3][0-9]T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]Z$/) return -1
+    split(mark, part, /[-T:Z]/)
+    month = part[1] * 12 + part[2] - 1
+    day = part[3] - 1
+    if (day < 0 || day >= days_in(month)) return -1
+    while (--month >= 1970 * 12) day += days_in(month)
+    return day * 86400 + part[4] * 3600 + part[5] * 60 + part[6]
+}
+
+function keep_marked(set,    until, needed) {
+    until = end_of(field[set, "annotation.zabbixdr-keep"])
+    if (until < 0) {
+        fail("the mark of " label[set] " cannot be read. Correct it with Protect-PgBackRestBackup or " \
+            "Unprotect-PgBackRestBackup.")
+    }
+    if (until < now + 0) return
+    for (needed = label[set]; needed in prior; needed = prior[needed]) kept[needed] = 1
+}
+
+function keep_periods(tier,    set, period, first, other, newer) {
+    for (set = 1; set <= sets; set++) {
+        if (field[set, "type"] != "full" || field[set, "error"] == "true") continue
+        period = period_of(tier, stop[set])
+        if (period <= period_of(tier, now) && (!(period in first) || stop[set] < stop[first[period]])) first[period] = set
+    }
+    for (period in first) {
+        newer = 0
+        for (other in first) newer += other + 0 > period + 0
+        if (newer < rule[tier] + 0) kept[label[first[period]]] = 1
+    }
+}
+
+function expires(one) { return (one in is_due) && !(one in kept) }
+
+END {
+    if (depth != 0 || sets == 0) fail("the list of backups cannot be read.")
+    for (count = split(rules, words, /[,=]/); count > 0; count -= 2) rule[words[count - 1]] = words[count]
+    for (count = split(due, words, " "); count > 0; count--) is_due[words[count]] = 1
+    for (set = 1; set <= sets; set++) {
+        label[set] = field[set, "label"]
+        stop[set] = field[set, "timestamp.stop"] + 0
+        prior[label[set]] = field[set, "prior"]
+        if (label[set] !~ /^[0-9-]+F(_[0-9-]+[DI])?$/ || stop[set] == 0) fail("the list of backups cannot be read.")
+    }
+    for (set = 1; set <= sets; set++) if ((set, "annotation.zabbixdr-keep") in field) keep_marked(set)
+    keep_periods("weekly")
+    keep_periods("monthly")
+    keep_periods("yearly")
+
+    for (set = 1; set <= sets; set++) {
+        is_past = substr(label[set], 1, 16) in is_due
+        fulls += field[set, "type"] == "full" && !is_past
+        if (is_past && (label[set] in kept) && !((set, "annotation.zabbixdr-past-retention") in field)) {
+            print "annotate --set=" label[set] " --annotation=zabbixdr-past-retention=y"
+        }
+    }
+    for (set = sets; set > 0; set--) {
+        if (expires(label[set]) && !expires(prior[label[set]])) print "expire --set=" label[set]
+    }
+    option = " --repo" rule["repo"] "-retention-archive"
+    print "expire" (has_archive + 0 || fulls == 0 ? "" : option "=" fulls option "-type=full")
+}

@@ -1,0 +1,31 @@
+# shellcheck shell=dash disable=SC2154
+# The expiry of a repository that keeps backups. pgBackRest ignores the marks of kept sets, so it only says which sets
+# the retention has passed. Each of those that is not kept is then removed by its label.
+
+# Takes the rules, the time, the output of a dry run of expire, and the output of info.
+plan_expiry() {
+    due=$(printf '%s\n' "$3" | sed -n 's/.* remove expired backup \([0-9FDI_-]*\)$/\1/p' | tr '\n' ' ')
+    repository=${1#repo=}
+    has_archive=$(printf '%s\n' "$3" | grep -c "command begin.* --repo${repository%%,*}-retention-archive=")
+    printf '%s\n' "$4" | grep -aoE '"([^"\\]|\\.)*"|[][{}:]|[^][{}:,"[:space:]]+' |
+        awk -v rules="$1" -v now="$2" -v due="$due" -v has_archive="$has_archive" "$expiry_program"
+}
+
+# Takes the rules, and the commands for info, the dry run, expire and annotate. A set can be protected while another one
+# is being removed, so the marks are read again before each step.
+expire_unkept() {
+    report=$(eval "$3") || { printf '%s\n' "$report" && return 1; }
+    last_step=
+    while steps=$(plan_expiry "$1" "$(date +%s)" "$report" "$(eval "$2")"); do
+        step=$(printf '%s\n' "$steps" | head -n 1)
+        [ "$step" != "$last_step" ] || { echo "ERROR: pgBackRest's $step had no effect." && return 1; }
+        case $step in
+        annotate*) eval "$5 ${step#annotate}" || return 1 ;;
+        *) eval "$4 ${step#expire}" || return 1 ;;
+        esac
+        [ "$step" != "$steps" ] || return 0
+        last_step=$step
+    done
+    printf '%s\n' "$steps"
+    return 1
+}

@@ -1,0 +1,36 @@
+using System.Management.Automation;
+using ZabbixDR.Engine.Backups.Keeping;
+using ZabbixDR.Pipeline.Cmdlets;
+
+namespace ZabbixDR.Commands.Backups;
+
+/// <summary>Ends the protection of a backup set, so that the retention applies to it again.</summary>
+/// <remarks>
+/// It removes only the mark, and returns the set. If the retention has passed the set, the next backup removes it. A
+/// weekly, monthly or yearly backup stays, and so does a set that another protected set depends on.
+/// </remarks>
+/// <example>
+/// <code>Unprotect-PgBackRestBackup 20260314-024512F</code>
+/// <para>Ends the protection of this set.</para>
+/// </example>
+/// <example>
+/// <code>Get-PgBackRestBackup | Where-Object KeepReason -like '*upgrade*' | Unprotect-PgBackRestBackup</code>
+/// <para>Ends the protection of the sets that were kept for an upgrade, and asks before each one.</para>
+/// </example>
+/// <seealso cref="ProtectPgBackRestBackupCommand"/>
+/// <seealso cref="RemovePgBackRestBackupCommand"/>
+[Cmdlet(
+    VerbsSecurity.Unprotect, "PgBackRestBackup",
+    SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = "Label")]
+[OutputType(typeof(PgBackRestBackup))]
+public sealed class UnprotectPgBackRestBackupCommand : BackupMarkCmdlet
+{
+    /// <inheritdoc/>
+    protected override async Task ChangeAsync(ProtectBackup change, CancellationToken cancellation)
+    {
+        if (await ApplyAsync(change, cancellation) is { } set && ProtectBackup.Fate(set) is { } fate)
+        {
+            SayLast(fate);
+        }
+    }
+}

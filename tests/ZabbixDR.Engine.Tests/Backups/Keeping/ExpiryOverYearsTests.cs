@@ -1,0 +1,125 @@
+using System.Globalization;
+using ZabbixDR.Engine.Checks.Readiness;
+using static ZabbixDR.Engine.Tests.Backups.Keeping.ModelRepository;
+
+namespace ZabbixDR.Engine.Tests.Backups.Keeping;
+
+/// <summary>
+/// Years of backups, failures, marks and interrupted expiries. The model knows every backup that was ever taken, so it
+/// also finds a set that is removed now and missed later.
+/// </summary>
+public sealed class ExpiryOverYearsTests : IDisposable
+{
+    private readonly ExpirySteps _steps = new();
+    private readonly List<ModelSet> _taken = [];
+    private readonly Dictionary<ModelSet, DateTimeOffset> _marks = [];
+
+    public void Dispose() => _steps.Dispose();
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    public void Exactly_the_kept_sets_outlive_the_retention(int seed)
+    {
+        var random = new Random(seed);
+        var repository = new ModelRepository(WithKeep(seed % 2 == 0 ? null : random.Next(1, 4)) with
+        {
+            RetentionDays = seed % 2 == 0 ? random.Next(5, 40) : null,
+            RetentionDiff = seed > 2 ? random.Next(1, 4) : null,
+            RetentionWeekly = random.Next(5),
+            RetentionMonthly = random.Next(1, 13),
+            RetentionYearly = random.Next(1, 4),
+        });
+        var mostKept = 0;
+        for (var now = TimeOf("2027-11-20"); now.Year < 2032; now = now.AddSeconds(Pause(random)))
+        {
+            repository.Now = now;
+            _taken.Add(repository.Take("FFDDI"[random.Next(5)]));
+            _taken[^1].HasPageErrors = random.Next(15) == 0;
+            ChangeMarks(repository, random);
+            var kept = Kept(repository.Settings, now);
+            var (due, before) = (repository.Due, repository.Sets.ToList());
+            var steps = _steps.Of(repository);
+            var isInterrupted = random.Next(6) == 0;
+
+            Apply(repository, isInterrupted ? steps[..random.Next(steps.Length)] : steps);
+
+            Assert.Empty(kept.Except(repository.Sets));
+            Assert.Empty(before.Except(due).Except(repository.Sets));
+            if (!isInterrupted)
+            {
+                AssertComplete(repository, due, kept, steps[^1]);
+            }
+
+            mostKept = Math.Max(mostKept, due.Intersect(kept).Count());
+        }
+
+        Assert.InRange(mostKept, 5, _taken.Count / 3);
+    }
+
+    private static void AssertComplete(
+        ModelRepository repository, List<ModelSet> due, HashSet<ModelSet> kept, string lastStep)
+    {
+        Assert.Empty(due.Except(kept).Intersect(repository.Sets));
+        var recent = repository.Sets.Where(set => !due.Contains(set.Chain.First())).ToList();
+        Assert.Contains($"archive={recent.Count(set => set.Prior is null)} ", lastStep, StringComparison.Ordinal);
+        var sets = repository.Read();
+        Assert.Equal(recent.Select(set => set.Label), sets.Where(set => !set.IsPastRetention).Select(set => set.Label));
+        Assert.Null(BackupExpiry.OfSets(repository.Settings, sets));
+    }
+
+    // Now and then, no backup succeeds for months.
+    private static int Pause(Random random) => random.Next(3600, (random.Next(40) == 0 ? 120 : 14) * 86400);
+
+    private void ChangeMarks(ModelRepository repository, Random random)
+    {
+        var set = repository.Sets[random.Next(repository.Sets.Count)];
+        switch (random.Next(12))
+        {
+            case 0:
+                (_marks[set], set.Annotations["zabbixdr-keep"]) = (DateTimeOffset.MaxValue, "forever");
+                break;
+            case 1 or 2:
+                _marks[set] = repository.Now.AddDays(random.Next(400));
+                set.Annotations["zabbixdr-keep"] = _marks[set].ToString("s", CultureInfo.InvariantCulture) + "Z";
+                break;
+            case 3 or 4:
+                _marks.Remove(set);
+                set.Annotations.Remove("zabbixdr-keep");
+                break;
+        }
+    }
+
+    private HashSet<ModelSet> Kept(RepositorySettings settings, DateTimeOffset now)
+    {
+        return
+        [
+            .. _marks.Where(mark => mark.Value >= now).SelectMany(mark => mark.Key.Chain),
+            .. First(settings.RetentionWeekly, day => (ISOWeek.GetYear(day), ISOWeek.GetWeekOfYear(day))),
+            .. First(settings.RetentionMonthly, day => (day.Year, day.Month)),
+            .. First(settings.RetentionYearly, day => (day.Year, 0)),
+        ];
+
+        IEnumerable<ModelSet> First(int? count, Func<DateTime, (int, int)> period) =>
+            _taken.Where(set => set is { Prior: null, HasPageErrors: false })
+                .DistinctBy(set => period(set.Stop.UtcDateTime)).TakeLast(count!.Value);
+    }
+
+    private static void Apply(ModelRepository repository, string[] steps)
+    {
+        foreach (var words in steps.Select(step => step.Split(' ', '=')).Where(words => words[1] == "--set"))
+        {
+            var set = repository.Sets.Single(one => one.Label == words[2]);
+            if (words[0] == "annotate")
+            {
+                set.Annotations[words[4]] = words[5];
+            }
+            else
+            {
+                repository.Sets.RemoveAll(repository.WithDependents([set]).Contains);
+            }
+        }
+    }
+}

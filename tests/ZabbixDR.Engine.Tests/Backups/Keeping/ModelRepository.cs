@@ -1,0 +1,93 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using System.Text.Json.Nodes;
+using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.PgBackRest.Keeping;
+using ZabbixDR.Engine.PgBackRest.Output;
+using ZabbixDR.Engine.Tests.PgBackRest;
+
+namespace ZabbixDR.Engine.Tests.Backups.Keeping;
+
+/// <summary>The sets of one repository, and what pgBackRest would print about them.</summary>
+internal sealed class ModelRepository(RepositorySettings settings)
+{
+    private static readonly string s_recorded = Recording.Text("2.55.1", "info.json");
+
+    public RepositorySettings Settings => settings;
+
+    public List<ModelSet> Sets { get; } = [];
+
+    public DateTimeOffset Now { get; set; }
+
+    public bool HasWalRetention { get; set; }
+
+    /// <summary>The output of info, in the form of a recorded one.</summary>
+    public string Info
+    {
+        get
+        {
+            var document = JsonNode.Parse(s_recorded)!;
+            var sample = document[0]!["backup"]![0]!;
+            document[0]!["backup"] = new JsonArray([.. Sets.Select(set => set.ToJson(sample.DeepClone()))]);
+            return document.ToJsonString(ModelSet.AsPgBackRest);
+        }
+    }
+
+    /// <summary>The sets that pgBackRest's own retention would remove (src/command/expire/expire.c).</summary>
+    public List<ModelSet> Due
+    {
+        get
+        {
+            var fulls = Sets.Where(set => set.Prior is null).ToList();
+            var old = settings.RetentionDays is { } days
+                ? fulls.Where(set => set.Stop < Now.AddDays(-days)).SkipLast(1)
+                : fulls.SkipLast(settings.RetentionFull!.Value);
+            var due = WithDependents(old);
+            var diffs = Sets.Except(due).Where(set => set.Type != 'I').SkipLast(settings.RetentionDiff ?? int.MaxValue);
+            return WithDependents(due.Concat(diffs.Where(set => set.Type == 'D')));
+        }
+    }
+
+    /// <summary>The output of a dry run of expire.</summary>
+    public string DryRun => string.Join(
+        '\n',
+        Due.SelectMany(set => new[] { $"expire full backup {set.Label}", $"remove expired backup {set.Label}" })
+            .Select(text => $"repo1: {text}")
+            .Prepend($"expire command begin 2.55.1: --dry-run{(HasWalRetention ? " --repo1-retention-archive=1" : "")}")
+            .Select(text => $"2026-11-29 12:55:12.477 P00   INFO: [DRY-RUN] {text}"));
+
+    public static RepositorySettings WithKeep(int? full = 2) =>
+        new() { Type = RepositoryType.Posix, Path = "/backup", RetentionFull = full, RetentionKeep = true };
+
+    public static DateTimeOffset TimeOf(string text) =>
+        DateTimeOffset.Parse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal);
+
+    /// <summary>Adds a set that ends now. The type is F, D or I.</summary>
+    public ModelSet Take(char type)
+    {
+        var prior = type switch
+        {
+            'F' => null,
+            'D' => Sets.LastOrDefault(set => set.Prior is null),
+            _ => Sets.LastOrDefault(),
+        };
+        Sets.Add(new ModelSet(prior is null ? 'F' : type, Now, prior));
+        return Sets[^1];
+    }
+
+    public List<ModelSet> WithDependents(IEnumerable<ModelSet> sets)
+    {
+        var roots = sets.ToHashSet();
+        return [.. Sets.Where(set => set.Chain.Any(roots.Contains))];
+    }
+
+    /// <summary>The sets as the module reads them.</summary>
+    public IReadOnlyList<PgBackRestBackup> Read()
+    {
+        var document = InfoReader.All(new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(Info)), "node")[0];
+        return KeptSets.Describe(InfoReader.Backups(document, "node"), [settings], Now);
+    }
+
+    public ExpiryPlan Plan() => new(1, Read(), ExpireReport.Read(DryRun.Split('\n')));
+}
