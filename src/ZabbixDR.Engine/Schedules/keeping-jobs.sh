@@ -11,6 +11,14 @@ plan_expiry() {
         awk -v rules="$1" -v now="$2" -v due="$due" -v has_archive="$has_archive" "$expiry_program"
 }
 
+# The command accepts page errors by an option that versions before 2.60 do not know, and warn about.
+run_expire() {
+    said=$(eval "$1")
+    result=$?
+    printf '%s\n' "$said" | grep -v "invalid option 'checksum-page-error'"
+    return "$result"
+}
+
 # Takes the rules, and the commands for info, the dry run, expire and annotate. A set can be protected while another one
 # is being removed, so the marks are read again before each step.
 expire_unkept() {
@@ -21,7 +29,7 @@ expire_unkept() {
         [ "$step" != "$last_step" ] || { echo "ERROR: pgBackRest's $step had no effect." && return 1; }
         case $step in
         annotate*) eval "$5 ${step#annotate}" || return 1 ;;
-        *) eval "$4 ${step#expire}" || return 1 ;;
+        *) run_expire "$4 ${step#expire}" || return 1 ;;
         esac
         [ "$step" != "$steps" ] || return 0
         last_step=$step

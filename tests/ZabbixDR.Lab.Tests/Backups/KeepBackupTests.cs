@@ -59,7 +59,7 @@ public sealed class KeepBackupTests(LabFixture fixture, ITestOutputHelper output
         await ExpectNoFailureAsync(Checks);
         await ExpectErrorAsync($"Remove-PgBackRestBackup {recent}", "the only current full set");
         await ExpectErrorAsync(
-            $"Install-PgBackRestConfiguration -Merge -Topology '{withoutKeeping}'", $"deletes the kept backups {full}");
+            $"Install-PgBackRestConfiguration -Merge -Topology '{withoutKeeping}'", $"passes them: {full}, {kept}");
 
         await TypeAsync($"Protect-PgBackRestBackup {full} -Until 2999-01-01; Unprotect-PgBackRestBackup {kept}");
         Assert.Equal(kept, await TypeAsync("(Remove-PgBackRestBackup 6>$null).Label"));

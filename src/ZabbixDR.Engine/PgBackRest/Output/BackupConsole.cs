@@ -10,6 +10,8 @@ namespace ZabbixDR.Engine.PgBackRest.Output;
 /// </summary>
 internal sealed partial class BackupConsole
 {
+    // Versions before 2.60 say this about PgBackRestCommands.AcceptPageErrors.
+    private const string UnknownPageOption = "environment contains invalid option 'checksum-page-error'";
     private const string LabelPrefix = "new backup label = ";
     private const string Units = "KMGTP";
     private const double MinimumShare = 0.01;
@@ -80,7 +82,7 @@ internal sealed partial class BackupConsole
     /// <summary>Completes the last message. Call this after the last line.</summary>
     public void Finish()
     {
-        if (_open is { Level: "WARN" } && ServerEntry.IsSkippedIn(_open.Text))
+        if (_open is { Level: "WARN" } && (ServerEntry.IsSkippedIn(_open.Text) || _open.Text == UnknownPageOption))
         {
             _open = null;
         }
