@@ -1,4 +1,5 @@
 using System.Globalization;
+using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.PgBackRest.Config;
 
 namespace ZabbixDR.Engine.Checks.Settings;
@@ -6,9 +7,12 @@ namespace ZabbixDR.Engine.Checks.Settings;
 /// <summary>Compares a repository's retention in the topology file with the one that pgBackRest applies.</summary>
 /// <checks commands="Test-DrTopology">
 /// <check id="pgbackrest.retention.archive">WAL is kept as long as the full backups that it belongs to.</check>
-/// <check id="pgbackrest.retention.diff">The retention of differential backups is that of the topology.</check>
+/// <check id="pgbackrest.retention.diff">
+/// The retention of differential backups is that of the topology. It is unlimited if the topology keeps backups.
+/// </check>
 /// <check id="pgbackrest.retention.full">
-/// The retention of full backups is that of the topology, in the same unit: backups or days.
+/// The retention of full backups is that of the topology, in the same unit: backups or days. It is unlimited if the
+/// topology keeps backups.
 /// </check>
 /// </checks>
 internal static class RetentionComparison
@@ -20,11 +24,13 @@ internal static class RetentionComparison
     public static IEnumerable<DrCheck> Of(string node, RepositorySettings repository, PgBackRestFile file)
     {
         // A number of backups is shown bare, unless it is compared with days.
-        var stated = Retention.Of(repository);
+        var stated = Retention.InFileOf(repository);
         var hasDays = (stated.Days ?? file.Retention.Days ?? file.RetentionOfBackup.Days) is not null;
-        yield return Compare(FullId, retention => hasDays ? retention.FullText : Text(retention.Full));
-        yield return Compare(DiffId, retention => Text(retention.Diff));
-        if (Array.Find([file.Retention, file.RetentionOfBackup], one => one.ShortensWindow) is { } shorter)
+        yield return Compare(FullId, "full", retention => hasDays ? retention.FullText : Text(retention.Full));
+        yield return Compare(DiffId, "diff", retention => Text(retention.Diff));
+        var applied = new[] { file.Retention, file.RetentionOfBackup }
+            .Select(inFile => AppliedRetention.Of(repository, inFile));
+        if (applied.FirstOrDefault(one => one.ShortensWindow) is { } shorter)
         {
             yield return Comparison.Warn(
                 ArchiveId,
@@ -36,11 +42,17 @@ internal static class RetentionComparison
         }
 
         // The module expires with a command of its own, which does not read the section of backup.
-        DrCheck Compare(string id, Func<Retention, string?> text)
+        DrCheck Compare(string id, string option, Func<Retention, string?> text)
         {
             var (expire, backup) = (text(file.Retention), text(file.RetentionOfBackup));
             var both = $"{expire ?? "absent"} for expire, {backup ?? "absent"} for backup";
-            return Comparison.Same(id, node, text(stated), expire == backup ? expire : both);
+            var check = Comparison.Same(id, node, text(stated), expire == backup ? expire : both);
+            return check.Status == CheckStatus.Pass || !repository.KeepsBackups ? check : check with
+            {
+                Finding = "the topology keeps backups, so pgBackRest must remove none by itself: "
+                    + $"repo{repository.Number}-retention-{option} must be {check.Expected}, but is {check.Actual}",
+                Remediation = "Run Install-PgBackRestConfiguration -Merge.",
+            };
         }
     }
 

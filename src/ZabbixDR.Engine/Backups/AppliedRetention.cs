@@ -1,0 +1,52 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.PgBackRest.Config;
+
+namespace ZabbixDR.Engine.Backups;
+
+/// <summary>The retention by which the sets and the WAL of a repository really expire.</summary>
+internal static class AppliedRetention
+{
+    /// <summary>
+    /// The retention of pgbackrest.conf. Where that only guards the kept sets, the topology supplies the limits of the
+    /// sets.
+    /// </summary>
+    public static Retention Of(RepositorySettings repository, Retention inFile)
+    {
+        if (!repository.KeepsBackups || !inFile.IsGuard)
+        {
+            return inFile;
+        }
+
+        // With the archive type diff and no number, pgBackRest takes retention-diff, which is the guard here.
+        var followsDiff = inFile is { Archive: Retention.Unlimited, ArchiveType: PgBackRestBackupType.Diff };
+        return Retention.Of(repository) with
+        {
+            Archive = followsDiff ? repository.RetentionDiff : inFile.Archive,
+            ArchiveType = inFile.ArchiveType,
+        };
+    }
+
+    /// <summary>
+    /// Reads the retention of expire, and then that of backup; none if the configuration cannot be read.
+    /// </summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="reader">The node to ask if the repository has no host of its own.</param>
+    /// <param name="number">The number of the repository.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    public static async Task<IReadOnlyList<Retention>> ReadAsync(
+        DeploymentSession deployment, INode reader, int number, CancellationToken cancellation)
+    {
+        var repository = deployment.Topology.PgBackRest!.Repositories.FirstOrDefault(one => one.Number == number);
+        var node = repository?.Host is { } host ? deployment.Nodes.Get(host) : reader;
+        var (own, _) = await DrException.TryAsync(() => PgBackRestOnNode.ReadAsync(deployment, node, cancellation))
+            .ConfigureAwait(false);
+        return own is null ? [] : [OfCommand("expire"), OfCommand("backup")];
+
+        Retention OfCommand(string command)
+        {
+            var inFile = Retention.In(own.Text, deployment.PgBackRest.Stanza, number, command);
+            return repository is null ? inFile : Of(repository, inFile);
+        }
+    }
+}
