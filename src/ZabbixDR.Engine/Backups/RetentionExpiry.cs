@@ -4,7 +4,8 @@ using ZabbixDR.Engine.PgBackRest.Config;
 namespace ZabbixDR.Engine.Backups;
 
 /// <summary>
-/// What the retention removes next. The sets that build on a set go with it (src/command/expire/expire.c).
+/// What the retention removes next. The sets that build on a set go with it (src/command/expire/expire.c). A kept set
+/// stays, and loses only the WAL after it.
 /// </summary>
 /// <param name="Sets">The sets that will be removed, of the sets in question.</param>
 /// <param name="When">When they or their WAL will be removed; null where nothing will.</param>
@@ -29,18 +30,24 @@ internal sealed record RetentionExpiry(IReadOnlyList<string> Sets, string? When,
             return new RetentionExpiry([], "not known: no retention was found", null);
         }
 
-        var fulls = backups.Where(set => set.Type == PgBackRestBackupType.Full).ToList();
-        var kept = Without(backups, ExpiredFulls(fulls, retention, now));
-        var diffs = Beyond(kept.Where(set => set.Type != PgBackRestBackupType.Incr), retention.Diff);
-        kept = Without(kept, diffs.Where(set => set.Type == PgBackRestBackupType.Diff));
-        var when = $"with the next full backup: {Rules(retention)}";
-        var withoutWal = WithoutWal(kept, retention);
-        if (asked.Except(kept).Union(asked.Intersect(withoutWal)).Any())
+        if (asked.All(set => set is { IsKept: true, IsPastRetention: true })
+            || backups.Any(set => set.KeptAs.HasFlag(PgBackRestKeep.UnreadableMark)))
         {
-            return Of(kept, when);
+            return new RetentionExpiry([], null, null);
+        }
+
+        var fulls = backups.Where(set => set.Type == PgBackRestBackupType.Full).ToList();
+        var retained = Without(backups, ExpiredFulls(fulls, retention, now));
+        var diffs = Beyond(retained.Where(set => set.Type != PgBackRestBackupType.Incr), retention.Diff);
+        retained = Without(retained, diffs.Where(set => set.Type == PgBackRestBackupType.Diff));
+        var withoutWal = WithoutWal(retained, retention, coming: 1);
+        if (asked.Except(retained).Union(asked.Intersect(withoutWal)).Any())
+        {
+            return Of(retained, $"with the next full backup: {Rules(retention)}");
         }
 
         // The oldest full backup goes when the next one alone reaches back far enough.
+        fulls.RemoveAll(set => set.IsPastRetention);
         if (retention.Days is not { } days || fulls is not [var oldest, var second, ..] || !asked.Contains(oldest)
             || days > (DateTimeOffset.MaxValue - second.StoppedAt).TotalDays)
         {
@@ -51,10 +58,19 @@ internal sealed record RetentionExpiry(IReadOnlyList<string> Sets, string? When,
         return Of(Without(backups, [oldest]), $"with the first backup after {date}: {Rules(retention)}");
 
         RetentionExpiry Of(List<PgBackRestBackup> left, string text) => new(
-            [.. asked.Except(left).Select(set => set.Label)],
+            [.. asked.Except(left).Where(set => !set.IsKept).Select(set => set.Label)],
             text,
             asked.Intersect(left).Except(withoutWal).FirstOrDefault());
     }
+
+    /// <summary>The sets after which the WAL is gone on purpose: by retention-archive, or past the retention.</summary>
+    /// <param name="backups">All sets of the repository, oldest first.</param>
+    /// <param name="retentions">The retention of each command that expires.</param>
+    public static IEnumerable<PgBackRestBackup> WithExpiredWal(
+        IReadOnlyList<PgBackRestBackup> backups, IEnumerable<Retention> retentions) =>
+        retentions.Where(retention => retention.ShortensWindow)
+            .SelectMany(retention => WithoutWal(backups, retention, coming: 0))
+            .Union(backups.Where(set => set.IsPastRetention));
 
     // By time, the newest full backup that is older than the period stays: a recovery to its beginning needs it.
     private static IEnumerable<PgBackRestBackup> ExpiredFulls(
@@ -62,16 +78,18 @@ internal sealed record RetentionExpiry(IReadOnlyList<string> Sets, string? When,
         ? fulls.Where(set => (now - set.StoppedAt).TotalDays > days).SkipLast(1)
         : Beyond(fulls, retention.Full);
 
-    private static List<PgBackRestBackup> WithoutWal(List<PgBackRestBackup> kept, Retention retention)
+    // Each coming backup takes one of the places.
+    private static List<PgBackRestBackup> WithoutWal(
+        IReadOnlyList<PgBackRestBackup> sets, Retention retention, int coming)
     {
-        var counted = kept.Where(set => retention.ArchiveType switch
+        var counted = sets.Where(set => retention.ArchiveType switch
         {
             PgBackRestBackupType.Full => set.Type == PgBackRestBackupType.Full,
             PgBackRestBackupType.Diff => set.Type != PgBackRestBackupType.Incr,
             _ => true,
         }).ToList();
-        var beyond = Beyond(counted, retention.Archive).Count();
-        return beyond == 0 ? [] : [.. kept.TakeWhile(set => set != counted.ElementAtOrDefault(beyond))];
+        var beyond = (counted.Count + coming - retention.Archive) ?? 0;
+        return beyond <= 0 ? [] : [.. sets.TakeWhile(set => set != counted.ElementAtOrDefault(beyond))];
     }
 
     // The next full backup takes one of the places.

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace ZabbixDR;
 
 /// <summary>
@@ -68,6 +70,13 @@ public sealed record PgRecoveryWindow
     /// reports that it archived this one. Null if the range ends with the archive.
     /// </summary>
     public string? Hole { get; init; }
+
+    /// <summary>
+    /// True if the range has only sets that were kept beyond the retention. The WAL after it has expired as intended,
+    /// so <see cref="Hole"/> is no fault.
+    /// </summary>
+    [JsonIgnore]
+    public bool IsPastRetention { get; init; }
 
     /// <summary>The backup sets in the range, oldest first, without those with page errors.</summary>
     public required IReadOnlyList<string> Sets { get => field.Listed(); init; }

@@ -44,6 +44,46 @@ public sealed class RetentionExpiryTests
         Assert.Equal((0, "14"), (expiry.Sets.Count, expiry.FirstLeft?.Label));
     }
 
+    [Fact]
+    public void A_kept_set_is_not_announced_but_its_differential_backup_and_its_WAL_are()
+    {
+        PgBackRestBackup[] sets = [s_sets[0] with { KeptAs = PgBackRestKeep.Monthly }, .. s_sets[1..]];
+
+        var expiry = RetentionExpiry.Next(sets, new(3, null, null), sets, s_start.AddDays(18));
+
+        Assert.Equal(("3", "7"), (Assert.Single(expiry.Sets), expiry.FirstLeft?.Label));
+    }
+
+    [Theory]
+    [InlineData(PgBackRestKeep.Yearly, "")]
+    [InlineData(PgBackRestKeep.None, "-90")]
+    public void A_set_past_the_retention_is_announced_once_it_is_no_longer_kept(PgBackRestKeep keep, string expired)
+    {
+        var old = Set(-90, null) with { KeptAs = keep, IsPastRetention = true };
+
+        var expiry = RetentionExpiry.Next([old, .. s_sets], new(3, null, null), [old], s_start.AddDays(18));
+
+        Assert.Equal((expired, expired == ""), (string.Join(' ', expiry.Sets), expiry.When is null));
+    }
+
+    [Fact]
+    public void By_days_an_old_kept_set_does_not_hide_the_next_expiry()
+    {
+        var old = Set(-90, null) with { KeptAs = PgBackRestKeep.Yearly, IsPastRetention = true };
+
+        var expiry = RetentionExpiry.Next([old, .. s_sets], new(null, 30, null), s_sets, s_start.AddDays(18));
+
+        Assert.Equal(["0", "3"], expiry.Sets);
+    }
+
+    [Fact]
+    public void Nothing_is_announced_while_a_mark_cannot_be_read()
+    {
+        PgBackRestBackup[] sets = [.. s_sets[..^1], s_sets[^1] with { KeptAs = PgBackRestKeep.UnreadableMark }];
+
+        Assert.Empty(RetentionExpiry.Next(sets, new(1, null, null), sets, s_start.AddDays(18)).Sets);
+    }
+
     private static RetentionExpiry Next(Retention retention) =>
         RetentionExpiry.Next(s_sets, retention, s_sets, s_start.AddDays(18));
 

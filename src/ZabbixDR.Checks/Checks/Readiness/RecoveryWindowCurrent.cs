@@ -52,6 +52,7 @@ internal sealed class RecoveryWindowCurrent : Check<RecoveryWindows>
                     + "After a major upgrade, Initialize-PgBackRestStanza -Upgrade first.");
         }
 
+        var hasPastRetention = windows.RemoveAll(window => window.IsPastRetention) > 0;
         if (windows.FirstOrDefault(window => window.IsCurrent) is { } current)
         {
             // An older gap is no finding: nothing can close it, and retention-archive makes such gaps on purpose.
@@ -65,6 +66,7 @@ internal sealed class RecoveryWindowCurrent : Check<RecoveryWindows>
         var last = windows.MaxBy(window => window.ToLsn);
         var finding = last switch
         {
+            null when hasPastRetention => "only backups past the retention can be restored, each to its own end",
             null => "there is no backup with the WAL that it needs",
             { Hole: { } hole } => $"WAL segment {hole} is missing: changes after this WAL gap cannot be recovered",
             _ => $"the WAL ends at {last.LastSegment}, which is not on the timeline of the primary",

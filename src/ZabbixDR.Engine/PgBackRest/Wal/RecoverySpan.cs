@@ -10,6 +10,9 @@ namespace ZabbixDR.Engine.PgBackRest.Wal;
 internal sealed record RecoverySpan(
     TimelinePath Way, IReadOnlyList<PgBackRestBackup> Backups, WalSegment Last, WalSegment? Hole)
 {
+    /// <summary>Whether the retention has passed all sets, so that the WAL after them is meant to be gone.</summary>
+    public bool IsPastRetention => Backups.All(backup => backup.IsPastRetention);
+
     /// <summary>
     /// The first time at which a set had certainly ended. pgBackRest records whole seconds, rounded down (backupTime in
     /// src/command/backup/backup.c).

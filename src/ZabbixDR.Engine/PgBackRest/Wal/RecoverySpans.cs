@@ -137,9 +137,9 @@ internal sealed class RecoverySpans
         return null;
     }
 
-    // The part of a timeline before a fork also belongs to the path of the new timeline.
+    // The part of a timeline before a fork also belongs to the path of the new timeline. For a set past the retention,
+    // the child's history file may have expired, so any later timeline counts.
     private bool ChildCovers(RecoverySpan span) => _archive.Ways.Values.Any(way =>
-        way.Fork is { } fork
-        && fork.Parent == span.Way.Timeline
-        && fork.At.Position / _archive.SegmentSize > span.Last.Number);
+        (span.IsPastRetention || way.Fork?.Parent == span.Way.Timeline)
+        && way.Leaves(span.Way.Timeline)?.Position / _archive.SegmentSize > span.Last.Number);
 }

@@ -126,13 +126,15 @@ internal sealed class FindRecoveryWindows(RepositoriesRead read, Func<int, Reten
         RepositoryContent content, WalArchive archive, RecoverySpan span, WindowEdge edge, PgTimelineBranch branch)
     {
         var expiry = RetentionExpiry.Next(content.Backups, retention(content.Repository), span.Backups, Clock.Now);
+        var isCurrent = branch == PgTimelineBranch.Current && span.Hole is null;
         return new PgRecoveryWindow
         {
             Stanza = span.Backups[0].Stanza,
             Repository = content.Repository,
             Timelines = [.. span.Way.Timelines],
             Branch = branch,
-            IsCurrent = branch == PgTimelineBranch.Current && span.Hole is null,
+            IsCurrent = isCurrent,
+            IsPastRetention = span.IsPastRetention && !isCurrent,
             From = RecoverySpan.SurelyStopped(span.Backups[0]),
             FromLsn = PgLsn.Parse(span.Backups[0].LsnStop!),
             UpperEdge = edge.Time,

@@ -40,7 +40,7 @@ public static class ReadRecoveryWindows
 
     /// <summary>
     /// Reads the windows, and computes their expiry from pgBackRest's configuration instead of the topology. Only that
-    /// has the retention of WAL.
+    /// has the retention of WAL. Where it has the guard of kept sets, the topology's retention of sets counts.
     /// </summary>
     public static async Task<RecoveryWindows> WithConfiguredRetentionAsync(
         DeploymentSession deployment, int? repository, TimeSpan timeLimit, CancellationToken cancellation)
@@ -50,13 +50,11 @@ public static class ReadRecoveryWindows
         var configured = new Dictionary<int, Retention>();
         foreach (var number in read.Repositories.Select(content => content.Repository))
         {
-            var host = deployment.Topology.PgBackRest!.Repositories.FirstOrDefault(one => one.Number == number)?.Host;
-            var node = host is null ? read.Node! : deployment.Nodes.Get(host);
-            var (own, _) = await DrException.TryAsync(() => PgBackRestOnNode.ReadAsync(deployment, node, cancellation))
+            var applied = await AppliedRetention.ReadAsync(deployment, read.Node!, number, cancellation)
                 .ConfigureAwait(false);
-            if (own is not null)
+            if (applied is [var ofExpire, ..])
             {
-                configured[number] = Retention.In(own.Text, deployment.PgBackRest.Stanza, number);
+                configured[number] = ofExpire;
             }
         }
 
@@ -105,6 +103,12 @@ public static class ReadRecoveryWindows
         var first = archive.NeededBy(set)!.Value.Last.Number;
         var least = Math.Max(first, span.Last.Number - MostSegmentsRead + 1);
         var stopped = RecoverySpan.SurelyStopped(set);
+
+        // A repository can keep dozens of such sets, and each search takes seconds.
+        if (span is { IsPastRetention: true, Backups.Count: 1 } && span.Last.Number == first)
+        {
+            return new WindowEdge(stopped, null, $"the WAL after {set.Label} has expired");
+        }
 
         // archive-get serves only the database that is in the node's data directory.
         if (read.Cluster.SystemIdentifier is { } own && set.SystemIdentifier != own)

@@ -10,6 +10,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Use it to see how far back you can recover. A range begins when a backup set was certainly complete, and
 /// continues as long as WAL follows without a gap, along one timeline and its ancestors. A WAL gap ends a range, and
 /// the next one begins with the next set. Sets with page errors do not count.</para>
+/// <para>A set that is kept beyond the retention has a range of its own, with IsPastRetention. The WAL after it has
+/// expired, so the times between it and the next range cannot be restored.</para>
 /// <para>Branch tells how the timeline relates to the cluster, as its servers report. Recoveries follow the current
 /// timeline, unless you name another one.</para>
 /// <list type="bullet">
@@ -23,7 +25,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// abort after the target. The command reads it from the WAL and writes no file on the node. If that is not possible,
 /// UpperEdgeIs is Bound, and WhyBound says why.</para>
 /// <para>NextToExpire names the sets that retention removes next, by pgBackRest's configuration. If that cannot be
-/// read, the topology's retention counts. The command changes nothing.</para>
+/// read, or if the repository keeps backups, the topology's retention counts. The command changes nothing.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-PgRecoveryWindow</code>

@@ -109,6 +109,21 @@ internal sealed class ArchivedCluster
         return this;
     }
 
+    /// <summary>Keeps sets for good, and removes the WAL before another set as pgBackRest's expire does.</summary>
+    public ArchivedCluster TrimBefore(string label, params string[] kept)
+    {
+        var first = _sets.Single(set => set.Label == label);
+        _lost.UnionWith(_wal.Keys.Where(segment => string.CompareOrdinal(segment.Name(Size), first.WalStart) < 0
+            && _sets.TrueForAll(set => set.WalStart != segment.Name(Size))));
+        _historiesLost.UnionWith(_histories.Keys.Where(timeline => timeline < first.Timeline));
+        foreach (var index in kept.Select(one => _sets.FindIndex(set => set.Label == one)))
+        {
+            _sets[index] = _sets[index] with { KeptAs = PgBackRestKeep.Protected, IsPastRetention = true };
+        }
+
+        return this;
+    }
+
     public ArchivedCluster Lose(int timeline, long segment)
     {
         _lost.Add(new WalSegment(timeline, segment));
@@ -196,7 +211,7 @@ internal sealed class ArchivedCluster
                 history => history.Key,
                 history => TimelinePath.Parse(_historiesLost.Contains(history.Key) ? "" : history.Value, history.Key)!),
         };
-        var earlier = Earlier?.Content(repository, []);
+        var earlier = Earlier?.Content(repository, Earlier._lost);
         var earlierSets = (earlier?.Backups ?? [])
             .Select(set => set with { DatabaseId = 0, DatabaseVersion = "16", SystemIdentifier = "6" });
         return new RepositoryContent(
