@@ -54,10 +54,13 @@ public static class JudgeRepositories
                 Sets = sets,
                 HasPrimary = read.Cluster is { Primary: not null } or { IsSplit: true },
             };
-            checks.AddRange(judge.Judge());
+            var number = repository.Repository;
+            var retentions = judge.HasGap
+                ? await AppliedRetention.ReadAsync(deployment, read.Node!, number, cancellation).ConfigureAwait(false)
+                : null;
+            checks.AddRange(judge.Judge(retentions));
             if (request.Full)
             {
-                var number = repository.Repository;
                 progress?.Report(new OperationProgress($"Reading every file of repository {number}"));
                 var node = RepositoryHost.Of(deployment, number) ?? read.Node!;
                 var client = deployment.PgBackRest;

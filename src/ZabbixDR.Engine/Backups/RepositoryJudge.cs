@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.PgBackRest.Wal;
@@ -14,7 +15,7 @@ namespace ZabbixDR.Engine.Backups;
 /// <checks commands="Test-PgBackRestRepository">
 /// <check id="repository.info">pgBackRest can read the stanza, and reports no fault.</check>
 /// <check id="repository.manifest">Each backup set has its manifests.</check>
-/// <check id="repository.wal">The archive has no WAL gap within or after the backup sets.</check>
+/// <check id="repository.wal">The archive has no WAL gap within or after the backup sets, except by expiry.</check>
 /// <check id="repository.content">With -Full: every file matches its checksum.</check>
 /// </checks>
 internal sealed class RepositoryJudge(
@@ -49,20 +50,30 @@ internal sealed class RepositoryJudge(
 
     public bool HasPrimary { get; init; } = true;
 
+    /// <summary>Whether WAL is missing after a set within the retention. retention-archive may explain that.</summary>
+    public bool HasGap => _archives.SelectMany(one => one.Spans.Find())
+        .Any(span => span is { Hole: not null, IsPastRetention: false });
+
     private string TakeFull => HasPrimary ? TakeFullNow : RecoverFirst;
 
-    private bool IsAnySound => content.Backups.Any(backup => backup.HasPageErrors != true);
+    private bool IsAnySound => content.Backups.Any(set => set is { HasPageErrors: not true, IsPastRetention: false });
 
     /// <summary>Checks the file lists.</summary>
-    public IEnumerable<PgBackRestRepositoryCheck> Judge()
+    /// <param name="retentions">The retention of each command that expires; null if it is not known.</param>
+    public IEnumerable<PgBackRestRepositoryCheck> Judge(IReadOnlyList<Retention>? retentions = null)
     {
         var (sets, segments) = (content.Backups.Count, content.Archives.Sum(archive => archive.Segments.Count));
-        var wal = WithoutArchive().Concat(_archives.SelectMany(one => Holes(one.Archive, one.Spans))).Concat(Late());
+        var expired = RetentionExpiry.WithExpiredWal(content.Backups, retentions ?? []).ToList();
+        var holes = _archives.SelectMany(one => Holes(one.Archive, one.Spans, expired));
+        var wal = WithoutArchive().Concat(holes).Concat(OnlyPastRetention()).Concat(Late());
+        var intended = expired.MaxBy(set => set.StoppedAt) is { } last
+            ? $"; the WAL after {last.Label}{(expired.Count > 1 ? " and earlier sets" : "")} has expired"
+            : "";
         return
         [
             .. OrPass(InfoId, PageErrors(), $"{sets} sets"),
             .. OrPass(ManifestId, Manifests(), $"{sets} sets have their manifests"),
-            .. OrPass(WalId, wal, $"{segments} segments, none missing"),
+            .. OrPass(WalId, wal, $"{segments} segments, none missing{intended}"),
         ];
     }
 
@@ -199,10 +210,25 @@ internal sealed class RepositoryJudge(
             Remediation = TakeFull,
         };
 
-    private IEnumerable<PgBackRestRepositoryCheck> Holes(WalArchive archive, RecoverySpans spans)
+    private IEnumerable<PgBackRestRepositoryCheck> OnlyPastRetention()
+    {
+        var sets = content.Backups.Where(set => !set.IsOfEarlierDatabase).ToList();
+        if (sets is [.., var newest] && sets.TrueForAll(set => set.IsPastRetention))
+        {
+            yield return Check(WalId, CheckStatus.Fail, "only backup sets past the retention are left") with
+            {
+                Consequence = $"No point in time after the end of {newest.Label} can be restored.",
+                Remediation = TakeFull,
+            };
+        }
+    }
+
+    private IEnumerable<PgBackRestRepositoryCheck> Holes(
+        WalArchive archive, RecoverySpans spans, List<PgBackRestBackup> withExpiredWal)
     {
         var missing = new SortedSet<WalSegment>(spans.Backups.SelectMany(spans.MissingFor));
-        foreach (var span in spans.Find().Where(span => span.Hole is not null))
+        var broken = spans.Find().Where(span => span.Hole is not null && !span.Backups.All(withExpiredWal.Contains));
+        foreach (var span in broken)
         {
             var number = span.Hole!.Value.Number;
             while (span.Way.At(number, archive.SegmentSize) is var segment && !archive.Segments.ContainsKey(segment))
@@ -298,10 +324,10 @@ internal sealed class RepositoryJudge(
     private PgBackRestRepositoryCheck Lost(
         string id, string file, PgBackRestFileState state, string finding, HypotheticalDamage damage)
     {
-        var sets = content.Backups
-            .Where(backup => damage.Sets.Contains(backup.Label)
-                || _archives.Any(entry => Needs(entry.Archive, backup, damage.Segments)))
-            .Select(backup => backup.Label).ToList();
+        var lost = content.Backups.Where(backup => damage.Sets.Contains(backup.Label)
+            || _archives.Any(entry => Needs(entry.Archive, backup, damage.Segments))).ToList();
+        var sets = lost.ConvertAll(backup => backup.Label);
+        var isPast = lost.Count > 0 && lost.TrueForAll(backup => backup.IsPastRetention);
         var times = TimeRanges.Without(
             Ranges(damage with { Segments = new HashSet<WalSegment>(), Sets = new HashSet<string>() }),
             Ranges(damage with { Restored = new HashSet<WalSegment>() }));
@@ -312,8 +338,10 @@ internal sealed class RepositoryJudge(
             State = state,
             SetsLost = sets,
             TimeLost = times,
-            Consequence = Consequence(sets, times),
-            Remediation = sets.Count + times.Count == 0 ? "Find out what damaged the storage." : TakeFull,
+            Consequence = isPast
+                ? $"Lost: {string.Join(", ", sets)}. That is past the retention, so no other set has its state."
+                : Consequence(sets, times),
+            Remediation = isPast || sets.Count + times.Count == 0 ? "Find out what damaged the storage." : TakeFull,
         };
     }
 

@@ -12,7 +12,8 @@ namespace ZabbixDR.Commands.Backups;
 /// whatever it finds and accepts a stanza with missing WAL. <c>info</c> and <c>check</c> report nothing either.</para>
 /// <para>By default it reads only lists of files, which takes seconds. It checks what pgBackRest says about the stanza,
 /// if each set has its manifests, and if all WAL exists that the sets need and that follows them, on every timeline.
-/// Missing WAL is late if the primary still has it, uploading if it is being written, and otherwise lost.</para>
+/// Missing WAL is late if the primary still has it, uploading if it is being written, and otherwise lost. WAL
+/// that has expired after a kept set, or by pgBackRest's <c>retention-archive</c>, is not missing.</para>
 /// <para>With -Full, pgBackRest reads every file and compares it with its checksum. This takes as long as reading the
 /// whole repository.</para>
 /// <para>Each finding names the file, the sets that are lost, and the time range that can no longer be restored. The
