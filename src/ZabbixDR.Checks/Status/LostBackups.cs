@@ -122,16 +122,17 @@ internal static class LostBackups
                 s_diagnose),
             _ when !content.BackupsOf(facts.Status.SystemIdentifier).Any() =>
                 Of("There is no backup of the database", null, NextCommand.FullBackup),
+            _ when content.LastResortOf(facts.Status.SystemIdentifier) is { } kept =>
+                Of("There is no usable backup within the retention", null, NextCommand.FullBackup) with
+                {
+                    Loses = $"with every server, {LostData.LossAfter(kept)}",
+                },
             _ when !content.UsableBackupsOf(facts.Status.SystemIdentifier).Any() =>
                 Of("There is no usable backup: each has damaged pages", null, NextCommand.FullBackup),
             _ when NewestOf(content.BackupsOf(facts.Status.SystemIdentifier)).HasPageErrors is true =>
                 Of("The newest backup has damaged pages", null, NextCommand.FullBackup),
-            _ when content.Repositories.Except(content.BackupsOf(null).Select(set => set.Repository)).ToList()
-                is [var empty, ..] =>
-                Of(
-                    $"Repository {empty} has no backup",
-                    null,
-                    new CmdletCall("Invoke-PgBackRestBackup").On("Full").With("Repository", empty)),
+            _ when FindWithoutBackup(content) is var (empty, title) =>
+                Of(title, null, new CmdletCall("Invoke-PgBackRestBackup").On("Full").With("Repository", empty)),
             _ => null,
         };
 
@@ -145,6 +146,19 @@ internal static class LostBackups
                 Decision = decision,
                 Next = next,
             };
+    }
+
+    private static (int Repository, string Title)? FindWithoutBackup(StanzaContent content)
+    {
+        var sets = content.BackupsOf(null).ToLookup(set => set.Repository);
+        if (content.Repositories.Where(number => sets[number].All(set => set.IsPastRetention)).ToList()
+            is not [var first, ..])
+        {
+            return null;
+        }
+
+        var left = sets[first].Any() ? "only backups past the retention" : "no backup";
+        return (first, $"Repository {first} has {left}");
     }
 
     private static string ArchiverRemedy(DeploymentState state, ServerReading primary) =>

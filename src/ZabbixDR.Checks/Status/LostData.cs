@@ -11,6 +11,10 @@ internal static class LostData
     public static ScenarioDraft? Judge(Situation now) =>
         FindRestore(now) is { } restore ? StoppedPgBackRest.Before(now.State, restore) ?? restore : null;
 
+    /// <summary>What a restore of a set past the retention loses.</summary>
+    public static string LossAfter(PgBackRestBackup kept) =>
+        $"what was committed after {kept.StoppedAt:u}, when {kept.Label} ended: the later WAL has expired";
+
     private static ScenarioDraft? FindRestore(Situation now)
     {
         var state = now.State;
@@ -20,7 +24,8 @@ internal static class LostData
         }
 
         var silent = state.Servers.Where(server => !state.Answers(server.Name)).ToList();
-        var scenario = now.Scenario("No PostgreSQL server is left", "nothing", "what was not archived") with
+        var loss = state.Backups.Value?.LastResortOf(null) is { } kept ? LossAfter(kept) : "what was not archived";
+        var scenario = now.Scenario("No PostgreSQL server is left", "nothing", loss) with
         {
             Scenario = FailureScenario.FullRebuild,
             Since = now.LastLifeOfSilent,

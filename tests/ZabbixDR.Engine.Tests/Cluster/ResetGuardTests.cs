@@ -45,6 +45,10 @@ public sealed class ResetGuardTests
         Assert.StartsWith("2 WAL", ResetGuard.Evaluate("b", s_accepted, check, true), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Segments_that_have_expired_after_a_kept_set_are_not_unique() =>
+        Assert.Null(Check(archivedUpTo: 9, hasKeptSet: true).UniqueWal);
+
     [Theory]
     [InlineData("0/8000000", false)]
     [InlineData("0/8000200", true)]
@@ -78,7 +82,8 @@ public sealed class ResetGuardTests
         Assert.Throws<DrException>(() => ResetGuard.Evaluate("b", login, check, discardWal)).Id;
 
     private static RebuildCheck Check(
-        int archivedUpTo, bool isFromBackup = true, ControlFile? control = null, bool hasPageErrors = false)
+        int archivedUpTo, bool isFromBackup = true, ControlFile? control = null, bool hasPageErrors = false,
+        bool hasKeptSet = false)
     {
         var readings = new SampleDeployment().Readings;
         var set = readings.Backups.Value!.Backups[0] with
@@ -88,7 +93,8 @@ public sealed class ResetGuardTests
             LsnStop = "0/3000100",
             HasPageErrors = hasPageErrors,
         };
-        var backups = new StanzaContent([set], []) { Repositories = [1] };
+        var kept = set with { WalStart = new WalSegment(1, 0).Name(Size), StoppedAt = default, IsPastRetention = true };
+        var backups = new StanzaContent(hasKeptSet ? [kept, set] : [set], []) { Repositories = [1] };
         var files = Enumerable.Range(3, archivedUpTo - 2).Select(number => s_path.At(number, Size).Name(Size))
             .Select(name => new RepositoryFile($"17-1/{name[..16]}/{name}-{new string('a', 40)}.gz", 100, default));
         var wal = new ClusterWal(Size, s_path, [new(2, 10), new(2, 11)], WalArchive.Of(files, []));

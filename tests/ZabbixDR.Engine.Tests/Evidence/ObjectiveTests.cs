@@ -130,6 +130,16 @@ public sealed class ObjectiveTests
     }
 
     [Fact]
+    public void With_only_a_set_past_the_retention_a_rebuild_loses_everything_since_that_set()
+    {
+        var content = s_healthy.Readings.Backups.Value!;
+        var kept = content.Backups[0] with { StoppedAt = SampleDeployment.Now.AddDays(-90), IsPastRetention = true };
+        var state = s_healthy.Where(all => all with { Backups = new(content with { Backups = [kept] }) });
+
+        Assert.Equal(TimeSpan.FromDays(90), Judge(Facts(state), FailureScenario.FullRebuild).ExpectedRpo);
+    }
+
+    [Fact]
     public void Without_an_objective_there_is_nothing_to_meet() => Assert.All(
         ReadObjectives.Judge(
             Facts(s_healthy.Where(all => all with { Topology = all.Topology with { Objectives = [] } }))),

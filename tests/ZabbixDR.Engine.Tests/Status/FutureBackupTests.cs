@@ -46,6 +46,21 @@ public sealed class FutureBackupTests
         Assert.Equal(Wait, JudgeScenario.Of(With([Full(5)], History)).Next);
 
     [Fact]
+    public void A_set_past_the_retention_does_not_replace_the_future_one() =>
+        Assert.Equal(Wait, JudgeScenario.Of(With([Full(-2) with { IsPastRetention = true }, Full(5)], History)).Next);
+
+    [Fact]
+    public void The_advice_does_not_remove_a_kept_set()
+    {
+        var kept = Full(5) with { KeptAs = PgBackRestKeep.Protected, KeepReason = "audit" };
+
+        var scenario = JudgeScenario.Of(With([Full(-2), kept], History));
+
+        Assert.Equal(Wait, scenario.Next);
+        Assert.Contains("kept for good: audit", scenario.Decision, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_WAL_gap_between_the_earlier_set_and_the_future_one_keeps_the_future_one()
     {
         Assert.False(BackupHistory.HasEarlierSet([Full(-2)], Full(5), Now));

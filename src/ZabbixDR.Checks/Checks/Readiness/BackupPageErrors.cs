@@ -24,7 +24,8 @@ internal sealed class BackupPageErrors : StateCheck
     public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits)
     {
         var sets = state.Backups.Value?.BackupsOf(Repositories.Database(state)) ?? [];
-        return sets.OrderByDescending(set => set.StoppedAt).DistinctBy(set => set.Repository)
+        return sets.Where(set => !set.IsPastRetention)
+            .OrderByDescending(set => set.StoppedAt).DistinctBy(set => set.Repository)
             .OrderBy(set => set.Repository).Select(set => OfSet(state, set))
             .Concat(Unexamined.Repositories(state, Expected))
             .DefaultIfEmpty(Verdict.Skipped(null, "there is no backup: see backup.exists"));

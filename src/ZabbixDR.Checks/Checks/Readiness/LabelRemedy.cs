@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.PgBackRest.Keeping;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
@@ -22,7 +23,7 @@ internal sealed class LabelRemedy(DeploymentState state, FutureLabel label)
     {
         { BlocksFull: false, IsOfTimeZone: false } =>
             new CmdletCall("Invoke-PgBackRestBackup").With("Type", "Full").With("Repository", label.Repository),
-        { Set: { } set, IsOfTimeZone: false, HasEarlierSet: true } =>
+        { Set: { IsKept: false } set, IsOfTimeZone: false, HasEarlierSet: true } =>
             new CmdletCall("Remove-PgBackRestBackup").With("Label", set.Label).With("Repository", label.Repository),
         _ => null,
     };
@@ -56,6 +57,9 @@ internal sealed class LabelRemedy(DeploymentState state, FutureLabel label)
             $"Keep {set.Label}: no earlier full backup is known to reach as far. Wait until {label.UntilText}. If that "
             + "is too long, name new storage in the topology file, connect again, and run "
             + "Install-PgBackRestConfiguration.",
+        { Set: { IsKept: true } set } =>
+            $"Wait until {label.UntilText}. Remove-PgBackRestBackup refuses {set.Label}, because it is "
+            + $"{KeptSets.Text(set)}.",
         { Set: { } set } =>
             $"Wait until {label.UntilText}, or remove {set.Label} with the sets that build on it. An earlier full "
             + $"backup stays. Then {Files} must be removed too.",

@@ -59,10 +59,18 @@ internal static class Repositories
 
     private static DrCheck NoBackup(DeploymentState state, string expected)
     {
+        const string Damaged = "See backup.page-errors.";
         const string Remedy = "Run Invoke-PgBackRestBackup -Type Full. "
             + "After a major upgrade, Initialize-PgBackRestStanza -Upgrade first.";
-        return state.Backups.Value?.BackupsOf(Database(state)).Any(set => set.HasPageErrors is true) is true
-            ? Verdict.Fail(null, expected, "none", "each such backup has page errors", "See backup.page-errors.")
-            : Verdict.Fail(null, expected, "none", "there is no such backup", Remedy);
+        var sets = state.Backups.Value?.BackupsOf(Database(state)).ToList() ?? [];
+        var hasDamaged = sets.Exists(set => set is { HasPageErrors: true, IsPastRetention: false });
+        var (finding, remedy) = (hasDamaged, sets.Exists(set => set.IsPastRetention)) switch
+        {
+            (true, false) => ("each such backup has page errors", Damaged),
+            (true, true) => ("each such backup has page errors, or is past the retention", Damaged),
+            (false, true) => ("each such backup is past the retention, and restores only to its own end", Remedy),
+            _ => ("there is no such backup", Remedy),
+        };
+        return Verdict.Fail(null, expected, "none", finding, remedy);
     }
 }

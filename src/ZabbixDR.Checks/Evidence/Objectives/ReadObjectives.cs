@@ -79,7 +79,7 @@ public static class ReadObjectives
                         : Drill(facts));
             default:
                 return (
-                    Unarchived(facts),
+                    SinceKeptSet(facts.State) ?? Unarchived(facts),
                     Run(facts, "Restore-DrCluster", Is<ClusterRestoreRequest>) is { Value: not null } rebuild
                         ? rebuild
                         : Drill(facts));
@@ -221,6 +221,12 @@ public static class ReadObjectives
         { Elapsed: var elapsed } => Estimate.AtLeast(
             elapsed, $"The last restore drill took {Ages.Text(elapsed)}. {NoRun}"),
     };
+
+    private static Estimate? SinceKeptSet(DeploymentState state) => state.Backups.Value?.LastResortOf(null) is { } kept
+        ? Estimate.AtLeast(
+            state.At - kept.StoppedAt,
+            $"No usable backup is within the retention, and {kept.Label} restores only to its own end.")
+        : null;
 
     private static Estimate Unarchived(ObjectiveFacts facts) => facts.State.Primary?.Facts.Value?.Archiver switch
     {

@@ -75,8 +75,9 @@ internal sealed record RebuildCheck(string? Divergence, string? BackupFault, str
             ? null
             : StandbyDivergence.Between(control, wal.Path);
 
-        // WAL from before the oldest backup has expired in the archive, and no recovery can use it.
-        var needed = RepositoryRules.Unread(state).Any() ? 0 : sets.Min(wal.FirstOf) ?? long.MaxValue;
+        // WAL from before the oldest backup within the retention has expired in the archive, and no recovery needs it.
+        var oldest = sets.Where(set => !set.IsPastRetention).Min(wal.FirstOf);
+        var needed = RepositoryRules.Unread(state).Any() ? 0 : oldest ?? long.MaxValue;
         var lacking = own.Where(one => one.Number >= needed && wal.Lacks(one)).Order().ToList();
         var unique = control switch
         {

@@ -32,10 +32,23 @@ public sealed record StanzaContent(IReadOnlyList<PgBackRestBackup> Backups, IRea
         set.HasPageErrors ?? all.Any(other => other.HasPageErrors is true && other.Repository == set.Repository
             && (other.Label == set.Prior || set.References.Contains(other.Label)));
 
-    /// <summary>The sets from which a recovery would start: those of the database that have no page errors.</summary>
+    /// <summary>
+    /// The sets from which a recovery to the present would start: those of the database that have no page errors, and
+    /// are not past the retention.
+    /// </summary>
     /// <param name="systemIdentifier">The database; null for the newest one of each repository.</param>
     internal IEnumerable<PgBackRestBackup> UsableBackupsOf(string? systemIdentifier) =>
-        BackupsOf(systemIdentifier).Where(set => !IsDamaged(set, Backups));
+        BackupsOf(systemIdentifier).Where(set => !set.IsPastRetention && !IsDamaged(set, Backups));
+
+    /// <summary>
+    /// The newest set past the retention, if it is known that no usable set is left; otherwise null. What was committed
+    /// after its end cannot be recovered.
+    /// </summary>
+    /// <param name="systemIdentifier">The database; null for the newest one of each repository.</param>
+    internal PgBackRestBackup? LastResortOf(string? systemIdentifier) =>
+        Failures.Count > 0 || UsableBackupsOf(systemIdentifier).Any()
+            ? null
+            : BackupsOf(systemIdentifier).Where(set => !IsDamaged(set, Backups)).MaxBy(set => set.StoppedAt);
 
     /// <summary>The sets of a database, including damaged ones.</summary>
     /// <param name="systemIdentifier">The database; null for the newest one of each repository.</param>
