@@ -93,6 +93,41 @@ public sealed partial class ReportTests
         Assert.Empty(WindowsSection.Gaps([Window(-5, -1) with { IsCurrent = true }, left], Now));
     }
 
+    [Fact]
+    public void Each_kept_set_is_listed_with_its_end_and_its_reason_as_text()
+    {
+        var facts = With("X");
+        var audit = Kept() with { KeptUntil = Now.AddDays(9), KeepReason = "<b>audit</b>" };
+        var weekly = facts.Backups[0] with { KeptAs = PgBackRestKeep.Protected, KeepReason = "upgrade" };
+
+        var text = Text(facts with { Backups = [audit, weekly, .. facts.Backups.Skip(1)] });
+
+        Assert.Contains("2026-03-31 09:30:00 <b>audit</b> Its own end only", text, StringComparison.Ordinal);
+        Assert.Contains("For good upgrade See the recovery windows", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("Kept", Text(facts), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_time_after_a_set_past_the_retention_is_no_gap()
+    {
+        PgRecoveryWindow[] windows = [KeptWindow(), Window(-8, 0) with { IsCurrent = true }];
+
+        var text = Text(Passing with { Backups = [Kept(), Backup(14)], Windows = windows });
+
+        Assert.Empty(WindowsSection.Gaps(windows, Now));
+        Assert.Contains("Past the retention: kept . The later WAL has expired", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("is missing", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_repository_with_only_sets_past_the_retention_does_not_look_recoverable()
+    {
+        var text = Text(Passing with { Backups = [Kept()], Windows = [KeptWindow()] });
+
+        Assert.Contains("1 restores only backups past the retention.", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("newest backup", text, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(7)]
@@ -108,6 +143,12 @@ public sealed partial class ReportTests
         Assert.InRange(axis.At(Now.AddSeconds(-seconds)), 0, axis.At(Now));
         Assert.InRange(axis.At(Now), 90, 100);
     }
+
+    private static PgBackRestBackup Kept() =>
+        Backup(-350) with { Label = "kept", KeptAs = PgBackRestKeep.Protected, IsPastRetention = true };
+
+    private static PgRecoveryWindow KeptWindow() =>
+        Window(-370.3, -370.3) with { Sets = ["kept"], Hole = "000000010000000000000007", IsPastRetention = true };
 
     private static string Text(ReportFacts facts) =>
         System.Net.WebUtility.HtmlDecode(Markup().Replace(ReportPage.Of(facts), " "));

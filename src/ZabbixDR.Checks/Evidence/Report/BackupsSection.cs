@@ -1,6 +1,6 @@
 namespace ZabbixDR.Engine.Evidence.Report;
 
-/// <summary>Size and duration of the backups over time.</summary>
+/// <summary>Size and duration of the backups over time, and the kept ones.</summary>
 internal static class BackupsSection
 {
     private const int Top = 20;
@@ -17,8 +17,10 @@ internal static class BackupsSection
                 : Html.Of($"<p class=\"note bad\">There is no backup.</p>");
         }
 
-        var axis = new TimeAxis([facts.At, .. facts.Backups.Select(set => set.StoppedAt)]);
-        var charts = facts.Backups.GroupBy(set => set.Repository).OrderBy(sets => sets.Key).Select(sets => Html.Of($"""
+        // A set from years ago would squeeze all recent ones into one line.
+        var recent = facts.Backups.Where(set => !set.IsPastRetention).ToList();
+        var axis = new TimeAxis([facts.At, .. recent.Select(set => set.StoppedAt)]);
+        var charts = recent.GroupBy(set => set.Repository).OrderBy(sets => sets.Key).Select(sets => Html.Of($"""
             <div class="pair">
             {Chart($"Size in repository {sets.Key}", axis, [.. sets], set => set.RepositoryBackupSize, Size)}
             {Chart($"Duration in repository {sets.Key}", axis, [.. sets], set => set.Duration.Ticks, Duration)}</div>
@@ -30,8 +32,31 @@ internal static class BackupsSection
             <span class="key part"></span>differential or incremental</p>
             {Html.Table(["Backup", "Type", "Repository", "Ended", "Took", "Stored", "Database"], newest.Select(Row))}
             {Html.If(facts.Backups.Count > MostListed, $"<p>The newest {MostListed} of {facts.Backups.Count}.</p>")}
+            {Kept([.. facts.Backups.Where(set => set.IsKept || set.IsPastRetention)])}
             """;
     }
+
+    private static Html? Kept(List<PgBackRestBackup> sets)
+    {
+        var rows = sets.OrderByDescending(set => set.StoppedAt).Select(KeptRow);
+        var table = Html.Table(["Kept backup", "Repository", "Ended", "Kept until", "Why", "Restores to"], rows);
+        return Html.If(sets.Count > 0, table);
+    }
+
+    private static Html[] KeptRow(PgBackRestBackup set) =>
+    [
+        $"<code>{set.Label}</code>{Html.If(set.IsOfEarlierDatabase, $" {Tone.Plain.Tag("Earlier database")}")}",
+        $"{set.Repository}",
+        $"{set.StoppedAt}",
+        set switch
+        {
+            { KeptUntil: { } until } => Html.Of($"{until}"),
+            { IsKept: true } => Html.Whole("For good"),
+            _ => Html.Whole("The next expiry"),
+        },
+        $"{set.KeepReason ?? "no longer kept"}",
+        $"{(set.IsPastRetention ? "Its own end only" : "See the recovery windows")}",
+    ];
 
     private static Html Chart(
         string title,

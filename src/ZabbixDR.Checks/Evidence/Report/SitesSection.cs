@@ -99,6 +99,7 @@ internal static class SitesSection
         var (kind, text) = newest switch
         {
             _ when ClockSkew.IsInFuture(newest?.StoppedAt, facts.At) => ("bad", "backup dated in the future"),
+            { IsPastRetention: true } => ("bad", "only backups past the retention"),
             not null => ("plain", $"newest backup {Ages.Text(facts.At - newest.StoppedAt)} ago"),
             _ when facts.RepositoriesUnread.Count > 0 => ("unknown", "backups not known"),
             _ => ("bad", "no backup"),

@@ -17,7 +17,9 @@ internal static class WindowsSection
                 : Html.Of($"<p class=\"note bad\">There is no time to which the database could be recovered.</p>");
         }
 
-        var axis = new TimeAxis([facts.At, .. facts.Windows.SelectMany(one => new[] { one.From, one.UpperEdge })]);
+        // A set past the retention is one moment, maybe years ago, so only the table has it.
+        var drawn = facts.Windows.Where(window => !window.IsPastRetention);
+        var axis = new TimeAxis([facts.At, .. drawn.SelectMany(one => new[] { one.From, one.UpperEdge })]);
         var repositories = facts.Windows.GroupBy(window => window.Repository).OrderBy(one => one.Key);
         return $"""
             <p>The database can be recovered to any time within a solid bar.</p>{unread}
@@ -30,13 +32,13 @@ internal static class WindowsSection
 
     /// <summary>
     /// The times since the first window that no window of the cluster's own history covers. The time after a window
-    /// that still grows is no gap: its WAL is on its way.
+    /// that still grows is no gap: its WAL is on its way. Windows past the retention do not count.
     /// </summary>
     public static IEnumerable<PgTimeRange> Gaps(IEnumerable<PgRecoveryWindow> windows, DateTimeOffset now)
     {
         DateTimeOffset? covered = null;
         var own = windows.Where(one => one.Branch is not (PgTimelineBranch.Stray or PgTimelineBranch.EarlierDatabase));
-        foreach (var window in own.OrderBy(one => one.From))
+        foreach (var window in own.Where(one => !one.IsPastRetention).OrderBy(one => one.From))
         {
             if (covered is { } before && before < window.From)
             {
@@ -54,8 +56,9 @@ internal static class WindowsSection
         }
     }
 
-    private static Html Repository(ReportFacts facts, TimeAxis axis, int number, List<PgRecoveryWindow> windows)
+    private static Html Repository(ReportFacts facts, TimeAxis axis, int number, List<PgRecoveryWindow> all)
     {
+        var windows = all.FindAll(window => !window.IsPastRetention);
         var gaps = Gaps(windows, facts.At).ToList();
         var lanes = windows.OrderBy(one => one.Branch).Select(one => (one.Branch, one.Timeline)).Distinct().ToList();
         var height = (lanes.Count * Lane) + 6;
@@ -66,13 +69,18 @@ internal static class WindowsSection
             var kind = window.Branch == PgTimelineBranch.Current ? "current" : "other";
             return Html.Of($"{Bar(axis, kind, window.From, window.UpperEdge, y)}{sets.Select(set => Dot(set, y))}");
         });
-        var rows = windows.Select(window => (window.From, Cells: Row(window)))
+        var rows = all.Select(window => (window.From, Cells: Row(window)))
             .Concat(gaps.Select(gap => (gap.From, Cells: Row(gap, windows))))
             .OrderByDescending(row => row.From);
-        return $"""
+        var figure = Html.Of($"""
             <figure><figcaption>Repository {number}</figcaption>
             <svg height="{height + 24}" role="img" aria-label="Recovery windows of repository {number}">
             {axis.Draw(height)}{bars}{gaps.Select(gap => Bar(axis, "gap", gap.From, gap.To, 8))}</svg></figure>
+            """);
+        var onlyPast = Html.Of(
+            $"<p class=\"note bad\">Repository {number} restores only backups past the retention.</p>");
+        return $"""
+            {(windows.Count > 0 ? figure : onlyPast)}
             {Html.Table(["Range", "From", "To", "Length", "Note"], rows.Select(row => row.Cells))}
             """;
 
@@ -92,6 +100,7 @@ internal static class WindowsSection
     {
         var (tone, branch) = window.Branch switch
         {
+            not PgTimelineBranch.EarlierDatabase when window.IsPastRetention => (Tone.Plain, ""),
             PgTimelineBranch.Current => (Tone.Good, "The current timeline."),
             PgTimelineBranch.Left => (Tone.Plain, "The cluster has left this timeline."),
             PgTimelineBranch.EarlierDatabase =>
@@ -99,14 +108,17 @@ internal static class WindowsSection
             PgTimelineBranch.Stray => (Tone.Warning, "Not in the history of the cluster."),
             _ => (Tone.Unknown, "It is not known whether the cluster is on this timeline."),
         };
-        var bound = Html.If(window.WhyBound is not null, $" The last commit can be earlier: {window.WhyBound}.");
+        var sets = string.Join(", ", window.Sets);
+        var end = window.IsPastRetention
+            ? Html.Of($" Past the retention: <code>{sets}</code>. The later WAL has expired, as intended.")
+            : Html.If(window.WhyBound is not null, $" The last commit can be earlier: {window.WhyBound}.");
         return
         [
-            tone.Tag($"Timeline {window.Timeline}"),
+            tone.Tag(window.IsPastRetention ? "Kept" : $"Timeline {window.Timeline}"),
             $"{window.From}",
             $"{window.UpperEdge}",
             Html.Whole(Ages.Text(window.UpperEdge - window.From)),
-            $"{branch}{bound}",
+            $"{branch}{end}",
         ];
     }
 
