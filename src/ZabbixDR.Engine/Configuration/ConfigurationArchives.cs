@@ -37,6 +37,10 @@ public sealed class ConfigurationArchives
     /// <summary>Makes the places in the repositories, for one command.</summary>
     internal Func<IReadOnlyList<IRepositoryPlace>> Repositories { get; init; } = () => [];
 
+    /// <summary>Reads the times at which the kept backup sets ended.</summary>
+    internal Func<CancellationToken, Task<IReadOnlyList<DateTimeOffset>>> KeptSetTimes { get; init; } =
+        _ => Task.FromResult<IReadOnlyList<DateTimeOffset>>([]);
+
     /// <summary>Asks a server with TimescaleDB for the libraries that its data needs.</summary>
     internal Func<INode, CancellationToken, Task<IReadOnlyList<string>>>? FindLibraries { get; init; }
 

@@ -144,6 +144,7 @@ public sealed class DeploymentSession : IAsyncDisposable
     private ConfigurationArchives OpenArchives() => new(Topology, Nodes, _access.Secrets)
     {
         Repositories = () => CopiesInRepository.Of(this),
+        KeptSetTimes = cancellation => KeptSetTimes.ReadAsync(this, cancellation),
         FindLibraries = (server, cancellation) => UsedLibraries.FindForCompressionAsync(this, server, cancellation),
     };
 }

@@ -22,7 +22,10 @@ public sealed class ArchiveStore(ConfigurationArchives archives, string director
     /// <inheritdoc/>
     public override string WhySpared =>
         "it is the newest complete or usable archive there, or the newest one with the services and files of a node"
-        + (Repositories.Count > 0 ? ", or it fits a backup of that repository" : "");
+        + (Repositories.Count > 0 ? ", or it fits a backup of that repository" : "")
+        + (archives.Topology.PgBackRest?.Repositories.Any(one => one.KeepsBackups) is true
+            ? ", or a kept backup needs it"
+            : "");
 
     private protected override IReadOnlyList<IRepositoryPlace> Repositories { get; } = archives.Repositories();
 
@@ -164,6 +167,7 @@ public sealed class ArchiveStore(ConfigurationArchives archives, string director
             needed, (backup, stop) => TestConfigurationBackup.RunAsync(archives, backup.Node, backup.Path, stop))
         {
             Repository = Repository,
+            KeptSetTimes = () => archives.KeptSetTimes(cancellation),
         };
     }
 

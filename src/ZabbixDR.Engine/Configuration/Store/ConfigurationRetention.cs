@@ -11,14 +11,21 @@ internal sealed class ConfigurationRetention(
     : BackupRetention<DrConfigurationBackup>
 {
     private readonly HashSet<DrConfigurationBackup> _fitting = [];
+    private readonly Dictionary<DrConfigurationBackup, DrConfigurationBackup> _tested = [];
+    private Task<IReadOnlyList<DateTimeOffset>>? _keptSetTimes;
 
     /// <summary>The repository with a name; null for another place.</summary>
     public Func<string?, IRepositoryPlace?> Repository { get; init; } = _ => null;
+
+    /// <summary>Reads the times at which the kept backup sets of all repositories ended.</summary>
+    public Func<Task<IReadOnlyList<DateTimeOffset>>> KeptSetTimes { get; init; } =
+        () => Task.FromResult<IReadOnlyList<DateTimeOffset>>([]);
 
     // Stops at the first complete one, if there are enough by then.
     protected override async Task<List<DrConfigurationBackup>> FindUsableAsync(
         IEnumerable<DrConfigurationBackup> place, int count, CancellationToken cancellation)
     {
+        await KeepForKeptSetsAsync([.. place], cancellation).ConfigureAwait(false);
         if (Repository(place.First().Node) is { } repository)
         {
             var times = await repository.ListBackupTimesAsync(cancellation).ConfigureAwait(false);
@@ -28,7 +35,7 @@ internal sealed class ConfigurationRetention(
         var usable = new List<DrConfigurationBackup>();
         foreach (var backup in place)
         {
-            var tested = await test(backup, cancellation).ConfigureAwait(false);
+            var tested = await TestAsync(backup, cancellation).ConfigureAwait(false);
             if (tested.Status is DrConfigurationBackupStatus.Complete or DrConfigurationBackupStatus.Partial)
             {
                 usable.Add(backup with { Status = tested.Status });
@@ -61,12 +68,43 @@ internal sealed class ConfigurationRetention(
         _fitting.UnionWith(backups.Select(time => place.Find(archive => archive.CreatedAt <= time) ?? place[^1]));
         foreach (var archive in place.Where(archive => backups.Count > 0 && archive.CreatedAt <= backups.Min()))
         {
-            if (IsComplete(await test(archive, cancellation).ConfigureAwait(false)))
+            if (IsComplete(await TestAsync(archive, cancellation).ConfigureAwait(false)))
             {
                 _fitting.Add(archive);
                 return;
             }
         }
+    }
+
+    // A kept set outlives keepDays, and any place may be the only one left. So each place keeps the last archive before
+    // the set, and the last complete one. If none was complete by then, the first complete one after it stays.
+    private async Task KeepForKeptSetsAsync(List<DrConfigurationBackup> place, CancellationToken cancellation)
+    {
+        var (times, failure) = await DrException.TryAsync(() => _keptSetTimes ??= KeptSetTimes()).ConfigureAwait(false);
+        foreach (var time in times ?? throw ConfigurationKeptSetsUnknown(place[0].Node, failure!))
+        {
+            var nearest = place.Where(archive => archive.CreatedAt <= time)
+                .Concat(place.Where(archive => archive.CreatedAt > time).OrderBy(archive => archive.CreatedAt));
+            _fitting.Add(nearest.First());
+            foreach (var archive in nearest)
+            {
+                if (IsComplete(await TestAsync(archive, cancellation).ConfigureAwait(false)))
+                {
+                    _fitting.Add(archive);
+                    break;
+                }
+            }
+        }
+    }
+
+    private async Task<DrConfigurationBackup> TestAsync(DrConfigurationBackup archive, CancellationToken cancellation)
+    {
+        if (!_tested.TryGetValue(archive, out var tested))
+        {
+            _tested[archive] = tested = await test(archive, cancellation).ConfigureAwait(false);
+        }
+
+        return tested;
     }
 
     private static bool IsComplete(DrConfigurationBackup backup) =>
@@ -80,6 +118,14 @@ internal sealed class ConfigurationRetention(
         $"no archive there can be used; the {selected} selected ones stay",
         "Get-DrConfigurationBackup | Test-DrConfigurationBackup gives the reasons. Make a new one with "
         + "Backup-DrConfiguration.");
+
+    /// <error>The kept backup sets could not be read, so no configuration archive was removed.</error>
+    private static DrException ConfigurationKeptSetsUnknown(string? node, DrException failure) => DrException.Of(
+        DrErrorKind.Precondition,
+        node,
+        "Removing old configuration archives",
+        $"all stay, because it is not known which ones the kept backups need: {failure.Finding}",
+        "Get-PgBackRestBackup shows which repository cannot be read, and why.");
 
     /// <error>The archive to remove is not in the directory of the archives.</error>
     private static DrException ConfigurationBackupNotKept(DrConfigurationBackup backup) => DrException.Of(

@@ -15,6 +15,8 @@ namespace ZabbixDR.Commands.Configuration;
 /// file of a service, such as zabbix_server.conf, which newer ones lack. A warning tells if a rule selected one of
 /// them. To find them, it reads the newest archives completely: damaged ones do not count. If a place has no usable
 /// archive, it removes nothing there and reports an error (ConfigurationBackupNoneUsable).</para>
+/// <para>If the topology keeps database backups beyond the retention, a complete archive from the time of each kept
+/// backup stays too. If those backups cannot be read, it removes nothing (ConfigurationKeptSetsUnknown).</para>
 /// <para>A file that is dated more than a day ahead does not count for -KeepLast, and no rule removes it.</para>
 /// </remarks>
 /// <example>

@@ -101,6 +101,48 @@ public sealed class ConfigurationRetentionTests
         Assert.Equal(["53", "35"], Names(result.Removable));
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("etcd-1")]
+    public async Task Every_place_keeps_a_complete_archive_from_before_each_kept_set(string? node)
+    {
+        string[] kept =
+        [
+            "1 Complete", "35 Complete", "41 Partial", "42 Damaged", "43 Complete", "44 Complete", "91 Complete",
+            "92 Complete",
+        ];
+
+        var result = await ChooseForKeptSetsAsync(kept.Select(text => Backup(text) with { Node = node }), 40, 90);
+
+        Assert.Equal(["92", "44", "42", "35"], Names(result.Removable));
+    }
+
+    [Fact]
+    public async Task A_kept_set_from_before_all_complete_archives_keeps_the_first_complete_one()
+    {
+        string[] kept = ["1 Complete", "35 Complete", "41 Complete", "42 Partial"];
+
+        var result = await ChooseForKeptSetsAsync(kept.Select(Backup), 90, 91);
+
+        Assert.Equal(["35"], Names(result.Removable));
+        Assert.Equal(_tested.Distinct(), _tested);
+    }
+
+    [Fact]
+    public async Task No_archive_is_removed_if_the_kept_sets_cannot_be_read()
+    {
+        var rules = new ConfigurationRetention([], TestAsync)
+        {
+            KeptSetTimes = () => throw Observation.SampleAnswers.Silence,
+        };
+
+        var result = await rules.ChooseAsync(
+            [Backup("1 Complete"), Backup("40 Complete")], null, s_now.AddDays(-30), null, default);
+
+        Assert.Empty(result.Removable);
+        Assert.Equal("ConfigurationKeptSetsUnknown", Assert.Single(result.Failures).Id);
+    }
+
     private static IEnumerable<string> Names(IEnumerable<DrConfigurationBackup> backups) =>
         backups.Select(backup => backup.Path);
 
@@ -112,11 +154,21 @@ public sealed class ConfigurationRetentionTests
         Status = Enum.Parse<DrConfigurationBackupStatus>(text.Split(' ')[1]),
     };
 
-    private ConfigurationRetention Rules(params string[] needed) => new(needed, (backup, _) =>
+    private ConfigurationRetention Rules(params string[] needed) => new(needed, TestAsync);
+
+    private Task<DrConfigurationBackup> TestAsync(DrConfigurationBackup backup, CancellationToken cancellation)
     {
         _tested.Add(backup.Path);
         return Task.FromResult(backup);
-    });
+    }
+
+    private Task<RetentionResult<DrConfigurationBackup>> ChooseForKeptSetsAsync(
+        IEnumerable<DrConfigurationBackup> archives, params int[] ages)
+    {
+        IReadOnlyList<DateTimeOffset> times = [.. ages.Select(days => s_now.AddDays(-days))];
+        return new ConfigurationRetention([], TestAsync) { KeptSetTimes = () => Task.FromResult(times) }
+            .ChooseAsync([.. archives], null, s_now.AddDays(-30), null, CancellationToken.None);
+    }
 
     private Task<RetentionResult<DrConfigurationBackup>> ChooseAsync(
         int days, int? keepLast, params string[] backups) =>

@@ -1,0 +1,40 @@
+using ZabbixDR.Engine.Nodes;
+
+namespace ZabbixDR.Engine.Deployment;
+
+/// <summary>The times at which the kept backup sets ended. A configuration archive of each time stays.</summary>
+internal static class KeptSetTimes
+{
+    // If the nodes do not share a repository, the first answer may lack the sets that another node has.
+    private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(5);
+
+    /// <summary>Reads each repository that keeps backups. It needs no primary.</summary>
+    /// <exception cref="DrException">No node could read one of them.</exception>
+    public static async Task<IReadOnlyList<DateTimeOffset>> ReadAsync(
+        DeploymentSession deployment, CancellationToken cancellation)
+    {
+        var times = new List<DateTimeOffset>();
+        foreach (var repository in deployment.Topology.PgBackRest?.Repositories.Where(one => one.KeepsBackups) ?? [])
+        {
+            var outcomes = await FirstAnswer.AskAsync(
+                RepositoryHost.AllWithPgBackRest(deployment), ReadOnAsync, _ => true, s_grace, cancellation)
+                .ConfigureAwait(false);
+            if (outcomes.All(outcome => outcome.Value is null))
+            {
+                throw outcomes[0].Failure!;
+            }
+
+            times.AddRange(outcomes.SelectMany(outcome => outcome.Value ?? []));
+
+            async Task<List<DateTimeOffset>> ReadOnAsync(INode node, CancellationToken stop)
+            {
+                var read = await deployment.PgBackRest.ReadAsync(node, repository.Number, stop).ConfigureAwait(false);
+                return read.Failures is [var failure, ..]
+                    ? throw failure
+                    : [.. read.Backups.Where(set => set.IsKept).Select(set => set.StoppedAt)];
+            }
+        }
+
+        return [.. times.Distinct()];
+    }
+}
