@@ -33,6 +33,26 @@ public sealed class ScreenTests
     }
 
     [Fact]
+    public void A_difference_of_the_topology_has_one_row_and_its_former_id_has_one_only_when_it_stands_alone()
+    {
+        using var session = ModuleSession.Open();
+        const string Results = """
+            $ids = (Get-Command Test-DrTopology).ImplementingType.Assembly.GetType(
+                'ZabbixDR.Compatibility.FormerCheckIds')
+            $ids::Of([ZabbixDR.DrCheck]@{ Id = 'pgbackrest.retention.full'; Status = 'Fail'; Finding = 'differs' })
+            """;
+
+        var both = Show(session, Results, null);
+        var former = Show(session, $"{Results} | Where-Object Id -eq pgbackrest.retentionFull", null);
+
+        Assert.Contains("pgbackrest.retention.full", Assert.Single(both, IsRow), StringComparison.Ordinal);
+        Assert.Contains("        (former id: pgbackrest.retentionFull)", both);
+        Assert.Contains("pgbackrest.retentionFull", Assert.Single(former, IsRow), StringComparison.Ordinal);
+
+        static bool IsRow(string line) => line.StartsWith("Fail", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_text_goes_below_its_row_only_if_it_does_not_fit()
     {
         using var session = ModuleSession.Open();
