@@ -53,6 +53,19 @@ public sealed class ScreenTests
     }
 
     [Fact]
+    public void A_kept_backup_has_its_reason_below_its_row()
+    {
+        using var session = ModuleSession.Open();
+        const string Set = "[ZabbixDR.PgBackRestBackup]@{ Label = '20260314-024512F'; KeepReason = 'Audit'; "
+            + "KeptUntil = [DateTimeOffset]'2030-06-30T23:59:59Z' }";
+
+        var lines = Show(session, Set, null).SkipWhile(line => !line.StartsWith('2')).ToList();
+
+        Assert.Matches("^20260314-024512F +Full ", lines[0]);
+        Assert.Equal("        kept until 2030-06-30: Audit", lines[1]);
+    }
+
+    [Fact]
     public void A_text_goes_below_its_row_only_if_it_does_not_fit()
     {
         using var session = ModuleSession.Open();

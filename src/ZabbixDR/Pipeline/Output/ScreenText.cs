@@ -90,7 +90,10 @@ public static partial class ScreenText
     public static string Cell(PSHost host, int start, string text) =>
         Terminal.IsScreen(host) ? Terminal.Wrap(text, ColumnsOf(host) - start) : text;
 
-    /// <summary>A row of a table. A cell that is longer than its column moves the next ones to the right.</summary>
+    /// <summary>
+    /// A row of a table. A cell that is longer than its column moves the next ones to the right. An indented last line
+    /// of the first cell goes below the row.
+    /// </summary>
     /// <param name="host">The session's host.</param>
     /// <param name="widths">The widths, as for the header.</param>
     /// <param name="cells">The texts of the cells.</param>
@@ -103,7 +106,8 @@ public static partial class ScreenText
 
         var (columns, start) = (ColumnsOf(host), 0);
         var (row, indent) = (new ScreenLines(columns), Math.Min(Math.Abs(widths[0]) + 1, DeepestIndent));
-        foreach (var (width, cell) in widths.Zip(cells))
+        var first = cells[0].Split("\n  ", 2);
+        foreach (var (width, cell) in widths.Zip([first[0], .. cells[1..]]))
         {
             if (start + Math.Abs(width) > Math.Max(columns, UsualColumns))
             {
@@ -126,6 +130,12 @@ public static partial class ScreenText
             }
 
             start += Math.Abs(width) + 1;
+        }
+
+        if (first is [_, var remark])
+        {
+            row.Break();
+            row.Add(remark, indent, indent);
         }
 
         return row.ToString();
