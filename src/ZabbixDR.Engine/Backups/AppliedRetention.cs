@@ -18,13 +18,11 @@ internal static class AppliedRetention
             return inFile;
         }
 
-        // With the archive type diff and no number, pgBackRest takes retention-diff, which is the guard here.
-        var followsDiff = inFile is { Archive: Retention.Unlimited, ArchiveType: PgBackRestBackupType.Diff };
-        return Retention.Of(repository) with
-        {
-            Archive = followsDiff ? repository.RetentionDiff : inFile.Archive,
-            ArchiveType = inFile.ArchiveType,
-        };
+        // With the archive type diff and no number, pgBackRest takes retention-diff, which is the guard here. Without a
+        // number, ZabbixDR's expiry keeps the WAL of all full backups within the retention.
+        return inFile.Archive is null or Retention.Unlimited
+            ? Retention.Of(repository)
+            : Retention.Of(repository) with { Archive = inFile.Archive, ArchiveType = inFile.ArchiveType };
     }
 
     /// <summary>

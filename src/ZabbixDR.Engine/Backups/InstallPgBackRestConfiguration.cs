@@ -58,7 +58,7 @@ public sealed class InstallPgBackRestConfiguration
 
     /// <summary>
     /// A sentence for each repository that the new file points to another place, or whose retention
-    /// ZabbixDR takes over.
+    /// passes between pgBackRest and ZabbixDR.
     /// </summary>
     public IReadOnlyList<string> Moves { get; private init; } = [];
 
@@ -114,7 +114,7 @@ public sealed class InstallPgBackRestConfiguration
         var repositories = RepositoryHost.ReachedBy(deployment.Topology, node.Definition);
         var guard = new GuardChange(deployment, node, before, after);
         var unguarded = await guard.FindLossesAsync(cancellation).ConfigureAwait(false);
-        var moves = repositories.SelectMany(one => losses.OfLocation(one.Number)).Concat(guard.Takeovers);
+        var moves = repositories.SelectMany(one => losses.OfLocation(one.Number)).Concat(guard.Handovers);
         var warnings = Removals(sources.Path, losses.Removed(wanted))
             .Concat(repositories.SelectMany(
                 one => losses.OfRetention(one.Number, one.KeepsBackups ? Retention.Of(one) : null)))
@@ -283,10 +283,15 @@ public sealed class InstallPgBackRestConfiguration
                     : RepositoryUnproven(failed.Failure);
             }
 
-            await new ConnectionsOfNewFile(_deployment, Node, path, _hasIncluded).RequireAsync(
-                ConfigurationText.Parse($"{_old}{_included}"),
-                ConfigurationText.Parse($"{_new}{_included}"),
-                cancellation).ConfigureAwait(false);
+            var before = ConfigurationText.Parse($"{_old}{_included}");
+            var after = ConfigurationText.Parse($"{_new}{_included}");
+            if (!force && new GuardChange(_deployment, Node, before, after).LossIn(trials) is { } loss)
+            {
+                throw KeepErrors.KeptBackupsUnguarded(Node.Name, loss);
+            }
+
+            await new ConnectionsOfNewFile(_deployment, Node, path, _hasIncluded)
+                .RequireAsync(before, after, cancellation).ConfigureAwait(false);
             return trials;
         }
         catch (DrException failure) when (force && failure.Id != nameof(RepositoryNotOpened))

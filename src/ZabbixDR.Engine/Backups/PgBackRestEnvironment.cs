@@ -20,16 +20,23 @@ internal static class PgBackRestEnvironment
     public static async Task<IReadOnlyList<string>> FindConflictsAsync(
         DrTopology topology, INode node, IReadOnlyList<ConfigurationEntry> entries, CancellationToken cancellation)
     {
-        var text = await NodeFiles.ReadTextAsync(node, OfLogins, cancellation, user: null).ConfigureAwait(false);
+        var logins = await ReadLoginsAsync(node, cancellation).ConfigureAwait(false);
         var patroni = topology.Patroni is not null && node.Definition.Roles.Contains(NodeRole.Postgres)
             ? await PatroniOnNode.ReadAsync(topology, node, cancellation).ConfigureAwait(false)
             : null;
-        var logins = UnitVariables.OfFile((text ?? "").Replace("export ", "", StringComparison.Ordinal));
         return
         [
             .. Conflicts(logins, entries).Select(name => $"{name} in {OfLogins}"),
             .. Conflicts(patroni?.Variables.ToDictionary() ?? [], entries).Select(name => $"{name} in Patroni's unit"),
         ];
+    }
+
+    /// <summary>Reads the variables of /etc/environment.</summary>
+    /// <exception cref="DrException">Those of <see cref="NodeFiles"/>.</exception>
+    public static async Task<Dictionary<string, string>> ReadLoginsAsync(INode node, CancellationToken cancellation)
+    {
+        var text = await NodeFiles.ReadTextAsync(node, OfLogins, cancellation, user: null).ConfigureAwait(false);
+        return UnitVariables.OfFile((text ?? "").Replace("export ", "", StringComparison.Ordinal));
     }
 
     /// <summary>The variables that contradict an option. A secret with an empty value is not compared.</summary>

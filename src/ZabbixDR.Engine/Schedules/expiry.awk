@@ -75,6 +75,15 @@ function keep_periods(tier,    set, period, first, other, newer) {
     }
 }
 
+# pgBackRest removes the segments whose names sort before the start of the oldest backup within the retention. After a
+# restore by hand onto a lower timeline, that is all WAL of the newer backups.
+function starts_lower(set,    database, start) {
+    database = field[set, "database.id"]
+    start = "WAL " field[set, "archive.start"]
+    if (!(database in first_start)) first_start[database] = start == "WAL null" ? "" : start
+    return start < first_start[database]
+}
+
 function expires(one) { return (one in is_due) && !(one in kept) }
 
 END {
@@ -95,6 +104,7 @@ END {
     for (set = 1; set <= sets; set++) {
         is_past = substr(label[set], 1, 16) in is_due
         fulls += field[set, "type"] == "full" && !is_past
+        if (!is_past && starts_lower(set)) keeps_wal = 1
         if (is_past && (label[set] in kept) && !((set, "annotation.zabbixdr-past-retention") in field)) {
             print "annotate --set=" label[set] " --annotation=zabbixdr-past-retention=y"
         }
@@ -103,5 +113,5 @@ END {
         if (expires(label[set]) && !expires(prior[label[set]])) print "expire --set=" label[set]
     }
     option = " --repo" rule["repo"] "-retention-archive"
-    print "expire" (has_archive + 0 || fulls == 0 ? "" : option "=" fulls option "-type=full")
+    print "expire" (has_archive + 0 || keeps_wal || fulls == 0 ? "" : option "=" fulls option "-type=full")
 }

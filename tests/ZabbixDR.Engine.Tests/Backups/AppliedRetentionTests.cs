@@ -21,7 +21,7 @@ public sealed class AppliedRetentionTests
         string file, bool keeps, int full, int? archive)
     {
         var applied = AppliedRetention.Of(
-            s_keeping with { RetentionKeep = keeps }, PgBackRestFile.Parse(file, "main").Retention);
+            s_keeping with { RetentionKeep = keeps, RetentionDiff = 3 }, PgBackRestFile.Parse(file, "main").Retention);
 
         Assert.Equal((full, archive), (applied.Full, applied.Archive));
     }

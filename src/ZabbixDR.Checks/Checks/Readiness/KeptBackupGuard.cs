@@ -1,6 +1,4 @@
-using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Keeping;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Config;
 
@@ -16,7 +14,7 @@ internal sealed class KeptBackupGuard : Check<KeepingConfigurations>
     public override string Title => "pgBackRest cannot delete a kept backup";
 
     public override string Tries =>
-        "If a repository keeps backups, reads its retention in pgbackrest.conf on each node with pgBackRest.";
+        "If a repository keeps backups, reads its retention in pgbackrest.conf and /etc/environment on each node.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
 
@@ -25,22 +23,21 @@ internal sealed class KeptBackupGuard : Check<KeepingConfigurations>
     public override IEnumerable<DrCheck> Evaluate(
         DeploymentState state, KeepingConfigurations facts, CheckThresholds limits) => facts.Repositories.Count == 0
         ? [Verdict.Skipped(null, "no repository keeps backups")]
-        : facts.Nodes.SelectMany(node => node.Value is { } own
-            ? facts.Repositories.Select(one => Evaluate(node.Node.Name, own.Text, facts.Stanza, one)).OfType<DrCheck>()
-                .DefaultIfEmpty(Verdict.Pass(node.Node.Name, Expected, Expected))
-            : [Verdict.Unknown(node.Failure!, Expected)]);
+        : facts.Nodes.SelectMany(node => facts.Repositories.Select(one => Evaluate(node, one)).OfType<DrCheck>()
+                .DefaultIfEmpty(Verdict.Pass(node.Node, Expected, Expected)))
+            .Concat(facts.Failures.Select(failure => Verdict.Unknown(failure, Expected)));
 
-    /// <summary>The fault of one repository in a node's configuration; null if it has none.</summary>
-    internal static DrCheck? Evaluate(string node, ConfigurationText text, string stanza, RepositorySettings repository)
+    /// <summary>The fault of one repository on a node; null if it has none.</summary>
+    internal static DrCheck? Evaluate(NodeRetention node, RepositorySettings repository)
     {
-        if (RetentionGuard.RemovingIn(text, stanza, repository.Number) is { } retention)
+        if (node.FaultOf(repository) is { } found)
         {
-            var found = new UnguardedRepository(node, repository, retention);
-            return Verdict.Fail(node, Expected, retention.SetsText, found.Finding, found.Remedy);
+            return Verdict.Fail(node.Node, Expected, found.Setting, found.Finding, found.Remedy);
         }
 
-        return repository.KeepsBackups || !Retention.In(text, stanza, repository.Number).IsGuard ? null : Verdict.Fail(
-            node,
+        var isGuarded = Retention.In(node.Text, node.Stanza, repository.Number).IsGuard;
+        return repository.KeepsBackups || !isGuarded ? null : Verdict.Fail(
+            node.Node,
             "keep, weekly, monthly or yearly in the topology",
             "none of them",
             $"repository {repository.Number} is set up to keep backups, but the topology file does not say so, and "
@@ -55,13 +52,18 @@ internal sealed class KeptBackupGuard : Check<KeepingConfigurations>
         var (settings, sets) = (context.Deployment.Topology.PgBackRest!, state.Backups.Value?.Backups ?? []);
         var repositories = settings.Repositories.Where(one => one.KeepsBackups
             || sets.Any(set => set.Repository == one.Number && (set.IsKept || set.IsPastRetention))).ToList();
-        var nodes = repositories.Count == 0
-            ? []
-            : await RetentionGuard.ReadAsync(context.Deployment, cancellation).ConfigureAwait(false);
-        return new KeepingConfigurations(settings.Stanza, repositories, nodes);
+        if (repositories.Count == 0)
+        {
+            return new KeepingConfigurations([], [], []);
+        }
+
+        var (nodes, failures) = await RetentionGuard.ReadAsync(context.Deployment, cancellation).ConfigureAwait(false);
+        return new KeepingConfigurations(repositories, nodes, failures);
     }
 }
 
-/// <summary>The repositories that keep backups or have kept sets, and the configuration of each node.</summary>
+/// <summary>The repositories that keep backups or have kept sets, and the settings of each node.</summary>
 internal sealed record KeepingConfigurations(
-    string Stanza, IReadOnlyList<RepositorySettings> Repositories, IReadOnlyList<NodeOutcome<PgBackRestOnNode>> Nodes);
+    IReadOnlyList<RepositorySettings> Repositories,
+    IReadOnlyList<NodeRetention> Nodes,
+    IReadOnlyList<DrException> Failures);

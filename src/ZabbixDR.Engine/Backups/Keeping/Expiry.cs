@@ -30,7 +30,8 @@ internal sealed record Expiry(ExpireRequest Request, ExpireReport Report, Expiry
     /// <param name="content">The content of the repositories, just read.</param>
     /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
-    /// <c>BackupKept</c>, <c>KeepMarkUnreadable</c>, the failures of the content, and those of the dry run.
+    /// <c>BackupKept</c>, <c>KeepMarkUnreadable</c>, <c>BackupInfoOutdated</c>, the failures of the content, and those
+    /// of the dry run.
     /// </exception>
     public static async Task<IReadOnlyList<Expiry>> PrepareAsync(
         DeploymentSession deployment, INode node, ExpireRequest request, StanzaContent content,
@@ -55,7 +56,10 @@ internal sealed record Expiry(ExpireRequest Request, ExpireReport Report, Expiry
             var report = await client.TryExpireAsync(node, own, cancellation).ConfigureAwait(false);
             var number = repository.Number;
             var plan = Readable(node, new ExpiryPlan(number, RequireRead(content, number), report));
-            expiries.Add(new(own, report, repository.KeepsBackups || plan.Sets.Any(IsKeptHere) ? plan : null));
+            var isStepwise = repository.KeepsBackups || plan.Sets.Any(IsKeptHere);
+            expiries.Add(isStepwise && report.HasUnlistedSet
+                ? throw KeepErrors.BackupInfoOutdated(node.Name, number)
+                : new(own, report, isStepwise ? plan : null));
         }
 
         return expiries;
@@ -86,11 +90,11 @@ internal sealed record Expiry(ExpireRequest Request, ExpireReport Report, Expiry
             await work.AnnotateAsync(set, KeepMark.PastRetention, cancellation).ConfigureAwait(false);
         }
 
-        // A set can be protected while another one is being removed, so the marks are read again each time.
+        // A set can be protected while another one is being removed, and a backup can end meanwhile. So the sets are
+        // read again before each step.
         foreach (var set in Plan?.ToRemove ?? [])
         {
-            var content = await client.ReadAsync(node, set.Repository, cancellation).ConfigureAwait(false);
-            var now = Readable(node, Plan!.With(RequireRead(content, set.Repository)));
+            var now = await ReadAgainAsync().ConfigureAwait(false);
             if (now.Sets.FirstOrDefault(one => one.Label == set.Label) is { IsKept: true } kept)
             {
                 throw KeepErrors.BackupKept(node.Name, Removal(set), kept);
@@ -99,7 +103,14 @@ internal sealed record Expiry(ExpireRequest Request, ExpireReport Report, Expiry
             await work.ExpireAsync(Removal(set), messages, cancellation).ConfigureAwait(false);
         }
 
-        await work.ExpireAsync(OfWal, messages, cancellation).ConfigureAwait(false);
+        var last = Plan is null ? this : this with { Plan = await ReadAgainAsync().ConfigureAwait(false) };
+        await work.ExpireAsync(last.OfWal, messages, cancellation).ConfigureAwait(false);
+
+        async Task<ExpiryPlan> ReadAgainAsync()
+        {
+            var content = await client.ReadAsync(node, Plan!.Repository, cancellation).ConfigureAwait(false);
+            return Readable(node, Plan.With(RequireRead(content, Plan.Repository)));
+        }
     }
 
     private ExpireRequest Removal(PgBackRestBackup set) => Request.Guarded() with { Label = set.Label };

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Keeping;
+using ZabbixDR.Engine.PgBackRest.Repository;
 
 namespace ZabbixDR.Engine.Backups.Keeping;
 
@@ -17,12 +18,25 @@ internal sealed class GuardChange(
     private IEnumerable<RepositorySettings> Repositories =>
         RepositoryHost.ReachedBy(deployment.Topology, node.Definition);
 
-    /// <summary>A sentence for each repository whose retention ZabbixDR takes over.</summary>
-    public IEnumerable<string> Takeovers =>
+    /// <summary>A sentence for each repository whose retention passes between pgBackRest and ZabbixDR.</summary>
+    public IEnumerable<string> Handovers =>
         from one in Repositories
-        where one.KeepsBackups && !WasGuarded(one)
-        select $"pgBackRest's own backup and expire no longer remove backups from repository {one.Number}. "
-            + "ZabbixDR's jobs and commands apply the retention instead, so run Install-DrSchedule next.";
+        where WasGuarded(one) ? Removing(one.Number) is not null : one.KeepsBackups
+        select one.KeepsBackups
+            ? $"pgBackRest's own backup and expire no longer remove backups from repository {one.Number}. "
+                + "ZabbixDR's jobs and commands apply the retention instead, so run Install-DrSchedule next."
+            : $"pgBackRest applies the retention of repository {one.Number} again. Installed jobs still have the old "
+                + "retention, so run Install-DrSchedule or Uninstall-DrSchedule next.";
+
+    /// <summary>
+    /// A clause about protected sets that the new file would delete; null if there are none. A new host can read its
+    /// repositories only with the new file.
+    /// </summary>
+    public string? LossIn(IEnumerable<RepositoryTrial> trials) => trials
+        .Where(trial => trial.Protected.Count > 0 && Removing(trial.Number) is not null)
+        .Select(trial => $"with it, pgBackRest keeps only {Removing(trial.Number)!.SetsText} in repository "
+            + $"{trial.Number}, and would delete the kept backups {string.Join(", ", trial.Protected)}")
+        .FirstOrDefault();
 
     /// <summary>A clause for each repository whose kept sets pgBackRest will delete, with their labels.</summary>
     public async Task<IReadOnlyList<string>> FindLossesAsync(CancellationToken cancellation)
@@ -30,7 +44,7 @@ internal sealed class GuardChange(
         var losses = new List<string>();
         foreach (var repository in Repositories.Where(WasGuarded))
         {
-            if (RetentionGuard.RemovingIn(after, deployment.PgBackRest.Stanza, repository.Number) is { } retention)
+            if (Removing(repository.Number) is { } retention)
             {
                 var (loss, failure) = await DrException
                     .TryAsync(() => ReadLossAsync(repository.Number, retention, cancellation)).ConfigureAwait(false);
@@ -54,6 +68,8 @@ internal sealed class GuardChange(
 
     private static string Handover(int repository, Retention retention) =>
         $"pgBackRest takes the retention of repository {repository} back, and keeps only {retention.SetsText}";
+
+    private Retention? Removing(int number) => RetentionGuard.RemovingIn(after, deployment.PgBackRest.Stanza, number);
 
     private bool WasGuarded(RepositorySettings repository) =>
         Retention.In(before, deployment.PgBackRest.Stanza, repository.Number).IsGuard;

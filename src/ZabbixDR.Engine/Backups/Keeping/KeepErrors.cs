@@ -30,6 +30,15 @@ internal static class KeepErrors
         + "which is neither a date nor forever",
         $"Nothing expires until that is corrected. {MarkRemedy(set)}");
 
+    /// <error>A backup set is in the repository but not in its backup.info, so nothing was expired.</error>
+    public static DrException BackupInfoOutdated(string node, int repository) => DrException.Of(
+        DrErrorKind.InvalidData,
+        node,
+        $"Expiring the sets of repository {repository}",
+        "its backup.info lacks a set that is in the repository, so it is not known which sets and WAL must stay",
+        "Nothing was removed. The next backup corrects the file: "
+        + $"Invoke-PgBackRestBackup Diff -Repository {repository}.");
+
     /// <error>The topology does not let the repository keep backups.</error>
     public static DrException KeepingNotConfigured(DrTopology topology, int repository) => DrException.Of(
         DrErrorKind.Precondition,
@@ -37,13 +46,14 @@ internal static class KeepErrors
         $"Protecting a backup in repository {repository}",
         "pgBackRest applies the retention of this repository, and would delete a protected backup like any other",
         $"Add keep: true to its retention in {topology.Path}, as in retention: {{ full: 4, keep: true }}. "
-        + "Connect again, and run Install-PgBackRestConfiguration -Merge and Install-DrSchedule. Nothing was changed.");
+        + "Connect again, and run Install-PgBackRestConfiguration -Merge and Install-DrSchedule. Nothing was changed.")
+        .Advising(RepairCmdlets.InstallConfiguration);
 
     /// <error>A node's pgbackrest.conf has a retention with which pgBackRest would delete kept backups.</error>
-    public static DrException RetentionGuardMissing(UnguardedRepository found) => DrException.Of(
+    public static DrException RetentionGuardMissing(int repository, GuardFault found) => DrException.Of(
         DrErrorKind.Precondition,
         found.Node,
-        $"Protecting a backup in repository {found.Repository.Number}",
+        $"Protecting a backup in repository {repository}",
         found.Finding,
         $"{found.Remedy} Nothing was changed.");
 

@@ -13,14 +13,24 @@ internal static class RetentionGuard
     // A site that is down must not prevent the protection of a backup.
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(10);
 
-    /// <summary>Reads the configuration of all nodes with pgBackRest.</summary>
-    public static Task<IReadOnlyList<NodeOutcome<PgBackRestOnNode>>> ReadAsync(
-        DeploymentSession deployment, CancellationToken cancellation) => FirstAnswer.AskAsync(
-        RepositoryHost.AllWithPgBackRest(deployment),
-        (node, stop) => PgBackRestOnNode.ReadAsync(deployment, node, stop),
-        _ => true,
-        s_grace,
-        cancellation);
+    /// <summary>Reads the settings of all nodes with pgBackRest.</summary>
+    /// <returns>The nodes that have answered, and the failures of the others.</returns>
+    public static async Task<(IReadOnlyList<NodeRetention> Nodes, IReadOnlyList<DrException> Failures)> ReadAsync(
+        DeploymentSession deployment, CancellationToken cancellation)
+    {
+        var outcomes = await FirstAnswer
+            .AskAsync(RepositoryHost.AllWithPgBackRest(deployment), ReadOneAsync, _ => true, s_grace, cancellation)
+            .ConfigureAwait(false);
+        return (
+            [.. outcomes.Select(one => one.Value).OfType<NodeRetention>()],
+            [.. outcomes.Select(one => one.Failure).OfType<DrException>()]);
+
+        async Task<NodeRetention> ReadOneAsync(INode node, CancellationToken stop) => new(
+            node.Name,
+            deployment.PgBackRest.Stanza,
+            (await PgBackRestOnNode.ReadAsync(deployment, node, stop).ConfigureAwait(false)).Text,
+            await PgBackRestEnvironment.ReadLoginsAsync(node, stop).ConfigureAwait(false));
+    }
 
     /// <summary>The retention with which a configuration removes a repository's sets; null for none.</summary>
     public static Retention? RemovingIn(ConfigurationText text, string stanza, int repository) => Array.Find(
@@ -38,37 +48,17 @@ internal static class RetentionGuard
             throw KeepErrors.KeepingNotConfigured(deployment.Topology, repository.Number);
         }
 
-        var warnings = new List<string>();
-        foreach (var (node, own, failure) in await ReadAsync(deployment, cancellation).ConfigureAwait(false))
+        var (nodes, failures) = await ReadAsync(deployment, cancellation).ConfigureAwait(false);
+        if (nodes.Select(node => node.FaultOf(repository)).FirstOrDefault(fault => fault is not null) is { } found)
         {
-            if (own is null)
-            {
-                warnings.Add($"It is unknown whether pgBackRest on {node.Name} would delete kept backups: "
-                    + $"{failure!.Finding}. When the node is back, run Test-DrReadiness backup.keep-guard.");
-            }
-            else if (RemovingIn(own.Text, deployment.PgBackRest.Stanza, repository.Number) is { } retention)
-            {
-                throw KeepErrors.RetentionGuardMissing(new(node.Name, repository, retention));
-            }
+            throw KeepErrors.RetentionGuardMissing(repository.Number, found);
         }
 
-        return warnings;
+        return
+        [
+            .. failures.Select(failure =>
+                $"It is unknown whether pgBackRest on {failure.Node} would delete kept backups: {failure.Finding}. "
+                + "When the node is back, run Test-DrReadiness backup.keep-guard."),
+        ];
     }
-}
-
-/// <summary>A repository whose kept sets a node's pgBackRest would delete.</summary>
-internal sealed record UnguardedRepository(string Node, RepositorySettings Repository, Retention Retention)
-{
-    public string Finding =>
-        $"pgbackrest.conf limits repository {Repository.Number} to {Retention.SetsText}, so pgBackRest's own backup or "
-        + "expire would delete kept backups";
-
-    public string Remedy => Repository switch
-    {
-        { KeepsBackups: false } => "Add keep: true to its retention in the topology file. Connect again, and run "
-            + "Install-PgBackRestConfiguration -Merge and Install-DrSchedule.",
-        { Host: { } host } when host != Node =>
-            $"Remove the options repo{Repository.Number}-retention-* from pgbackrest.conf on {Node}.",
-        _ => "Run Install-PgBackRestConfiguration -Merge.",
-    };
 }

@@ -32,6 +32,13 @@ internal sealed class ConfigurationLosses(ConfigurationText before, Configuratio
         if (applied is not null)
         {
             @new = @new with { Full = applied.Full, Days = applied.Days, Diff = applied.Diff };
+            if (old.ShortensWindow && @new.Archive == Retention.Unlimited)
+            {
+                @new = @new with { Archive = null };
+                yield return $"{name} keeps the WAL of all its full backups, and no longer of only {old.ArchiveText}. "
+                    + $"To keep less, set repo{repository}-retention-archive in pgbackrest.conf.";
+            }
+
             if (old.Diff is { } diff && applied.Diff is null)
             {
                 yield return $"{name} loses its retention of {diff} differential backups. To keep it, add diff: {diff} "

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.PgBackRest.Keeping;
 using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.PgBackRest.Repository;
 
@@ -74,7 +75,9 @@ internal sealed class ConfigurationReader(PgBackRestCommands commands, INode nod
     {
         var command = commands.Trial(configFile, withIncluded);
         var document = await new StanzaReader(commands, node).InfoAsync(command, cancellation).ConfigureAwait(false);
-        return [.. document.Repo.Select(TrialOf)];
+        var marked = KeptSets.Describe(InfoReader.Backups(document, node.Name), [], Clock.Now)
+            .Where(set => set.IsKept).ToLookup(set => set.Repository, set => set.Label);
+        return [.. document.Repo.Select(one => TrialOf(one) with { Protected = [.. marked[one.Key]] })];
     }
 
     /// <summary>The same node with a configuration file that is not in use yet.</summary>

@@ -42,12 +42,24 @@ internal sealed class ExpiryPlan(int repository, IEnumerable<PgBackRestBackup> a
 
     /// <summary>
     /// The third step: the number of full backups that keep all their WAL, while older sets keep only their own. Null
-    /// if pgbackrest.conf has a retention of WAL.
+    /// if pgbackrest.conf has a retention of WAL, or if no WAL may expire.
     /// </summary>
-    public int? WalOfFulls => !report.WithWalRetention.Contains(repository)
-        && Sets.Count(set => set.Type == PgBackRestBackupType.Full && !IsPast(set)) is > 0 and var count
-            ? count
-            : null;
+    /// <remarks>
+    /// pgBackRest removes the segments whose names sort before the start of the oldest of these backups. After a
+    /// restore by hand onto a lower timeline, that is all WAL of the newer backups.
+    /// </remarks>
+    public int? WalOfFulls
+    {
+        get
+        {
+            var recent = Sets.Where(set => !IsPast(set)).ToList();
+            var hasLowerStart = recent.GroupBy(set => set.DatabaseId).Any(database => database.Any(
+                set => set.WalStart is not null && string.CompareOrdinal(set.WalStart, database.First().WalStart) < 0));
+            return recent.Count == 0 || hasLowerStart || report.WithWalRetention.Contains(repository)
+                ? null
+                : recent.Count(set => set.Type == PgBackRestBackupType.Full);
+        }
+    }
 
     /// <summary>Whether pgBackRest itself would remove a set.</summary>
     public bool IsDue(PgBackRestBackup set) => _due.Contains(set.Label);

@@ -15,12 +15,16 @@ internal sealed partial record ExpireReport(
     /// <summary>The repositories that have a retention of WAL among the options that pgBackRest lists.</summary>
     public IReadOnlyList<int> WithWalRetention { get; init; } = [];
 
+    /// <summary>Whether pgBackRest has found a set that backup.info lacks, and so info does not list.</summary>
+    public bool HasUnlistedSet { get; init; }
+
     /// <summary>Reads the lines that pgBackRest logged at level info.</summary>
     public static ExpireReport Read(IEnumerable<string> lines)
     {
         var sets = new List<(int, string)>();
         var (wal, withRetention) = (new List<string>(), new List<int>());
-        foreach (var text in lines.Select(ConsoleLine.Read).OfType<ConsoleLine>().Select(line => line.Text))
+        var texts = lines.Select(ConsoleLine.Read).OfType<ConsoleLine>().Select(line => line.Text).ToList();
+        foreach (var text in texts)
         {
             if (text.Contains("command begin", StringComparison.Ordinal))
             {
@@ -37,7 +41,11 @@ internal sealed partial record ExpireReport(
             }
         }
 
-        return new ExpireReport([.. sets.OrderBy(set => set)], wal) { WithWalRetention = withRetention };
+        return new ExpireReport([.. sets.OrderBy(set => set)], wal)
+        {
+            WithWalRetention = withRetention,
+            HasUnlistedSet = texts.Exists(text => text.Contains("added to backup.info", StringComparison.Ordinal)),
+        };
     }
 
     private static int Number(Match match) =>

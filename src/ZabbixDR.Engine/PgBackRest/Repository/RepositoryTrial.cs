@@ -4,4 +4,8 @@ namespace ZabbixDR.Engine.PgBackRest.Repository;
 /// <param name="Number">The repository's number.</param>
 /// <param name="HasStanza">Whether the stanza exists and can be read.</param>
 /// <param name="Failure">Why the repository cannot be read; null if it can, or if the stanza does not exist.</param>
-internal sealed record RepositoryTrial(int Number, bool HasStanza, DrException? Failure);
+internal sealed record RepositoryTrial(int Number, bool HasStanza, DrException? Failure)
+{
+    /// <summary>The labels of the repository's protected sets.</summary>
+    public IReadOnlyList<string> Protected { get; init; } = [];
+}

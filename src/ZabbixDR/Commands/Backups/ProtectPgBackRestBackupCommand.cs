@@ -66,6 +66,13 @@ public sealed class ProtectPgBackRestBackupCommand : BackupMarkCmdlet
         ArgumentNullException.ThrowIfNull(change);
         var warnings = await change.ProtectAsync(_mark, Force, cancellation);
         warnings.Where(_warnings.Add).ToList().ForEach(WriteWarning);
-        await ApplyAsync(change, cancellation);
+        if (!change.IsNeeded)
+        {
+            WriteObject(change.Set);
+        }
+        else if (AskToChange(change.Target, change.Action) is { } permit)
+        {
+            WriteObject(await change.RunAsync(permit, cancellation));
+        }
     }
 }

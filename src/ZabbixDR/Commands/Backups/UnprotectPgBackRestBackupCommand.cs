@@ -28,7 +28,20 @@ public sealed class UnprotectPgBackRestBackupCommand : BackupMarkCmdlet
     /// <inheritdoc/>
     protected override async Task ChangeAsync(ProtectBackup change, CancellationToken cancellation)
     {
-        if (await ApplyAsync(change, cancellation) is { } set && ProtectBackup.Fate(set) is { } fate)
+        ArgumentNullException.ThrowIfNull(change);
+        var set = change.Set;
+        if (change.IsNeeded)
+        {
+            if (AskToChange(change.Target, change.Action) is not { } permit)
+            {
+                return;
+            }
+
+            set = await change.RunAsync(permit, cancellation);
+        }
+
+        WriteObject(set);
+        if (ProtectBackup.Fate(set) is { } fate)
         {
             SayLast(fate);
         }

@@ -71,24 +71,4 @@ public abstract class BackupMarkCmdlet : DeploymentCmdlet
 
     /// <summary>Handles one set.</summary>
     protected abstract Task ChangeAsync(ProtectBackup change, CancellationToken cancellation);
-
-    /// <summary>Asks, changes the mark, and writes the set.</summary>
-    /// <returns>The set as it is now; null if the user did not agree.</returns>
-    protected async Task<PgBackRestBackup?> ApplyAsync(ProtectBackup change, CancellationToken cancellation)
-    {
-        ArgumentNullException.ThrowIfNull(change);
-        var set = change.Set;
-        if (change.IsNeeded)
-        {
-            if (AskToChange(change.Target, change.Action) is not { } permit)
-            {
-                return null;
-            }
-
-            set = await change.RunAsync(permit, cancellation);
-        }
-
-        WriteObject(set);
-        return set;
-    }
 }

@@ -81,6 +81,17 @@ public sealed partial class ExpiryCaseTests : IDisposable
         Assert.Equal("remove 2, WAL 1", steps);
     }
 
+    [Theory]
+    [InlineData(1, "remove 0, WAL 2")]
+    [InlineData(2, "remove 0, expire")]
+    public void No_WAL_expires_while_a_newer_backup_is_on_a_lower_timeline(int firstOnLower, string steps)
+    {
+        var repository = Make(WithKeep(), "F2027-01-01 F2027-01-08 F2027-01-15");
+        repository.Sets[firstOnLower..].ForEach(set => set.Timeline = 2);
+
+        Assert.Equal(steps, StepsOf(repository));
+    }
+
     [Fact]
     public void A_retention_of_WAL_in_pgbackrest_conf_stays_in_effect()
     {

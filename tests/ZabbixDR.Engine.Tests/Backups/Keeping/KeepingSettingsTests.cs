@@ -47,10 +47,21 @@ public sealed class KeepingSettingsTests
     {
         var repository = WithKeep() with { RetentionKeep = keeps };
 
-        var fault = KeptBackupGuard.Evaluate("pg", ConfigurationText.Parse(file), "s", repository);
+        var fault = KeptBackupGuard.Evaluate(new("pg", "s", ConfigurationText.Parse(file), []), repository);
 
         Assert.Equal(finding is not null, fault?.Status == CheckStatus.Fail);
         Assert.Contains(finding ?? "", fault?.Finding ?? "", StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("PGBACKREST_REPO1_RETENTION_FULL", true)]
+    [InlineData("PGBACKREST_REPO2_RETENTION_FULL", false)]
+    [InlineData("PGBACKREST_REPO1_RETENTION_ARCHIVE", false)]
+    public void A_variable_can_override_the_unlimited_retention(string variable, bool isFault)
+    {
+        var node = new NodeRetention("pg", "s", ConfigurationText.Parse(Guard), new() { [variable] = "2" });
+
+        Assert.Equal(isFault ? variable : null, node.FaultOf(WithKeep())?.Setting);
     }
 
     [Theory]

@@ -22,6 +22,8 @@ internal sealed class ModelSet(char type, DateTimeOffset stop, ModelSet? prior)
 
     public bool HasPageErrors { get; set; }
 
+    public int Timeline { get; set; } = 5;
+
     public SortedDictionary<string, string> Annotations { get; } = new(StringComparer.Ordinal);
 
     /// <summary>This set and all that it depends on.</summary>
@@ -34,6 +36,7 @@ internal sealed class ModelSet(char type, DateTimeOffset stop, ModelSet? prior)
         set["type"] = type switch { 'F' => "full", 'D' => "diff", _ => "incr" };
         set["prior"] = prior?.Label;
         set["error"] = HasPageErrors;
+        set["archive"]!["start"] = $"{Timeline:X8}{stop.ToUnixTimeSeconds():X16}";
         set["timestamp"] = new JsonObject
         {
             ["start"] = stop.ToUnixTimeSeconds() - 60,
