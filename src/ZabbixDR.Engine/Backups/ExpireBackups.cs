@@ -43,13 +43,19 @@ public sealed class ExpireBackups
     public string Title => TitleOf(_deployment, _request);
 
     /// <summary>The commands, what they remove and what stays, for the question to the user.</summary>
-    public string Text => string.Join(
-        '\n',
-        _expiries.SelectMany(one => one.Commands(_deployment.PgBackRest.On(_node)))
-            .Select(command => $"{_node.Name}: {command}")
-            .Concat(Sets.Select(Describe))
-            .Concat(_wal.Select(wal => $"  removes: {wal}"))
-            .Concat(Staying));
+    public string Text
+    {
+        get
+        {
+            var commands = _expiries.SelectMany(one => one.Commands(_deployment.PgBackRest.On(_node)))
+                .Select(command => $"{_node.Name}: {command}").ToList();
+            var effects = Sets.Select(Describe).Concat(_wal.Select(wal => $"  removes: {wal}")).Concat(Staying);
+
+            // Several long commands would hide their effects.
+            var lines = Staying.Count == 0 ? commands.Concat(effects) : effects.Prepend($"{Title}:").Concat(commands);
+            return string.Join('\n', lines);
+        }
+    }
 
     /// <summary>The sets that stay in the repositories that keep backups, with the reasons.</summary>
     public IReadOnlyList<string> Staying => [.. _expiries.SelectMany(DescribeStaying)];

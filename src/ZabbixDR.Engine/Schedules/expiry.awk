@@ -55,8 +55,8 @@ function end_of(mark,    part, month, day) {
 function keep_marked(set,    until, needed) {
     until = end_of(field[set, "annotation.zabbixdr-keep"])
     if (until < 0) {
-        fail("the mark of " label[set] " cannot be read. Correct it with Protect-PgBackRestBackup or " \
-            "Unprotect-PgBackRestBackup.")
+        fail("the mark of " label[set] " cannot be read in repository " rule["repo"] ". Correct it with " \
+            "Protect-PgBackRestBackup or Unprotect-PgBackRestBackup.")
     }
     if (until < now + 0) return
     for (needed = label[set]; needed in prior; needed = prior[needed]) kept[needed] = 1

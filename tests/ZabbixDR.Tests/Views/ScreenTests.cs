@@ -62,7 +62,7 @@ public sealed class ScreenTests
         var lines = Show(session, Set, null).SkipWhile(line => !line.StartsWith('2')).ToList();
 
         Assert.Matches("^20260314-024512F +Full ", lines[0]);
-        Assert.Equal("        kept until 2030-06-30: Audit", lines[1]);
+        Assert.Equal("        kept until 2030-06-30 23:59: Audit", lines[1]);
     }
 
     [Fact]

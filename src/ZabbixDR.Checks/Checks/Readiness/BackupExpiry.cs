@@ -46,12 +46,13 @@ internal sealed class BackupExpiry : Check<IReadOnlyList<DrCheck>>
         // A recovery's backup expires nothing, so only what was due before the newest backup counts. An expiry either
         // removes such a set, or notes on it that the retention has passed it.
         if (sets is not [.., var previous, _] || Beyond(sets[..^1], retention, previous.StoppedAt)
-            .FirstOrDefault(set => !set.IsPastRetention) is not { } overdue)
+            .Where(set => !set.IsPastRetention).MinBy(set => set.IsKept) is not { } overdue)
         {
             return null;
         }
 
-        var finding = $"nothing expires in {name}: {overdue.Label} is beyond the retention of {retention.FullText}";
+        var left = overdue.IsKept ? "the WAL after a kept backup" : overdue.Label;
+        var finding = $"nothing expires in {name}: {left} is beyond the retention of {retention.FullText}";
         var fault = Verdict.Fail(
             null,
             Expected,

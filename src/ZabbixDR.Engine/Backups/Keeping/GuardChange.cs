@@ -25,8 +25,9 @@ internal sealed class GuardChange(
         select one.KeepsBackups
             ? $"pgBackRest's own backup and expire no longer remove backups from repository {one.Number}. "
                 + "ZabbixDR's jobs and commands apply the retention instead, so run Install-DrSchedule next."
-            : $"pgBackRest applies the retention of repository {one.Number} again. Installed jobs still have the old "
-                + "retention, so run Install-DrSchedule or Uninstall-DrSchedule next.";
+            : $"pgBackRest applies the retention of repository {one.Number} again, also to weekly, monthly and yearly "
+                + "backups. Installed jobs still have the old retention, so run Install-DrSchedule or "
+                + "Uninstall-DrSchedule next.";
 
     /// <summary>
     /// A clause about protected sets that the new file would delete; null if there are none. A new host can read its

@@ -17,9 +17,14 @@ internal static class KeepErrors
         node,
         $"Removing the set {request.Label} from repository {set.Repository}",
         $"{set.Label} is {KeptSets.Text(set)}",
-        KeptSets.IsByMark(set)
-            ? "It was not removed. If it is no longer needed, run Unprotect-PgBackRestBackup for the protected set."
-            : "It was not removed. If it is no longer needed, add -Force.");
+        "It was not removed. If it is no longer needed, " + set switch
+        {
+            _ when set.KeptAs.HasFlag(PgBackRestKeep.Dependency) =>
+                "first run Unprotect-PgBackRestBackup for each set that needs it.",
+            _ when KeptSets.IsByMark(set) =>
+                $"first run Unprotect-PgBackRestBackup {set.Label} -Repository {set.Repository}.",
+            _ => "add -Force.",
+        });
 
     /// <error>The mark of a protected backup set cannot be read, so nothing expires in its repository.</error>
     public static DrException KeepMarkUnreadable(string node, PgBackRestBackup set) => DrException.Of(

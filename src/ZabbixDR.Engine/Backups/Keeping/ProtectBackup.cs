@@ -95,7 +95,7 @@ public sealed class ProtectBackup
 
         await BackupWal.RequireAsync(new RepositoryReader(_client.On(_node), _node), _node.Name, Set, cancellation)
             .ConfigureAwait(false);
-        _mark = mark with { Reason = mark.Reason ?? old?.Reason };
+        _mark = mark with { Reason = mark.Reason ?? KeepMark.ReasonOf(Set) };
         return warnings;
     }
 

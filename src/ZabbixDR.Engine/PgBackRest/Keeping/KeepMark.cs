@@ -44,7 +44,7 @@ public sealed record KeepMark(DateTimeOffset? Until, string? Reason)
     /// <summary>The mark of a set; null if it has none, or one that cannot be read.</summary>
     internal static KeepMark? Of(PgBackRestBackup set)
     {
-        var (text, reason) = (set.Annotations.GetValueOrDefault(Key), set.Annotations.GetValueOrDefault(ReasonKey));
+        var (text, reason) = (set.Annotations.GetValueOrDefault(Key), ReasonOf(set));
         return (text, TimeOf(text) ?? EndOfDay(text)) switch
         {
             (Forever, _) => new(null, reason),
@@ -52,6 +52,8 @@ public sealed record KeepMark(DateTimeOffset? Until, string? Reason)
             _ => null,
         };
     }
+
+    internal static string? ReasonOf(PgBackRestBackup set) => set.Annotations.GetValueOrDefault(ReasonKey);
 
     /// <summary>The last second in UTC of a date such as 2027-06-30; null for any other text.</summary>
     internal static DateTimeOffset? EndOfDay(string? date) => TimeOf($"{date}T23:59:59Z");

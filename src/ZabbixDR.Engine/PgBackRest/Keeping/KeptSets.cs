@@ -8,6 +8,8 @@ namespace ZabbixDR.Engine.PgBackRest.Keeping;
 /// </summary>
 internal static class KeptSets
 {
+    private const string Unguarded = " (but the topology's retention lacks keep, so the next job may delete it)";
+
     private static readonly Tier[] s_tiers =
     [
         new(
@@ -35,9 +37,12 @@ internal static class KeptSets
     /// <param name="repositories">The repositories of the topology. Marks count in any repository.</param>
     /// <param name="now">The time by which marks and periods end.</param>
     public static IReadOnlyList<PgBackRestBackup> Describe(
-        IReadOnlyList<PgBackRestBackup> sets, IEnumerable<RepositorySettings> repositories, DateTimeOffset now)
+        IReadOnlyList<PgBackRestBackup> sets, IReadOnlyList<RepositorySettings> repositories, DateTimeOffset now)
     {
-        var reasons = ByMarks(sets, now).Concat(repositories.SelectMany(one => ByTiers(sets, one, now)))
+        var unguarded = repositories.Where(one => !one.KeepsBackups).Select(one => one.Number).ToList();
+        var reasons = ByMarks(sets, now)
+            .Select(one => unguarded.Contains(one.Set.Repository) ? one with { Text = one.Text + Unguarded } : one)
+            .Concat(repositories.SelectMany(one => ByTiers(sets, one, now)))
             .OrderBy(reason => reason.Kind).ToLookup(reason => (reason.Set.Repository, reason.Set.Label));
         return [.. sets.Select(set => With(set, [.. reasons[(set.Repository, set.Label)]]))];
     }

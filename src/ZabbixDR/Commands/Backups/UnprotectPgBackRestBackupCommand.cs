@@ -39,6 +39,10 @@ public sealed class UnprotectPgBackRestBackupCommand : BackupMarkCmdlet
 
             set = await change.RunAsync(permit, cancellation);
         }
+        else
+        {
+            SayLast($"{change.Target} was not protected.");
+        }
 
         WriteObject(set);
         if (ProtectBackup.Fate(set) is { } fate)

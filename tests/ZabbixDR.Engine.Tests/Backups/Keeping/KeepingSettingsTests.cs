@@ -99,6 +99,22 @@ public sealed class KeepingSettingsTests
     }
 
     [Fact]
+    public void A_stalled_expiry_is_shown_by_a_set_that_will_be_removed()
+    {
+        var sets = Make(WithKeep(), "F2026-12-01=forever F2027-01-01 F2027-01-08 F2027-01-15 D2027-01-16").Read();
+
+        Assert.Matches(": 20270101-000000F is beyond", BackupExpiry.OfSets(WithKeep(), sets)!.Finding);
+    }
+
+    [Fact]
+    public void A_mark_promises_nothing_if_the_topology_does_not_keep_backups()
+    {
+        var set = Make(WithKeep() with { RetentionKeep = null }, "F2027-01-01=forever").Read()[0];
+
+        Assert.Matches("may delete it", set.KeepReason);
+    }
+
+    [Fact]
     public void An_annotation_always_names_its_repository() =>
         Assert.Contains("--repo=1", new PgBackRestCommands("s", "postgres", null).Annotate(1).Arguments);
 
