@@ -19,6 +19,7 @@ internal static class ReplicaBackup
     public static string? WhyUnfit(PgBackRestBackup set, TimelinePath primary) => set switch
     {
         { HasPageErrors: true } => "has damaged pages",
+        { IsPastRetention: true } => "is past the retention, and the WAL after it has expired",
         _ when set.Timeline == primary.Timeline => null,
         { Timeline: { } own, LsnStop: { } stop } when primary.Passes(own, PgLsn.Parse(stop)) => null,
         _ => "is not in the primary's history",

@@ -30,6 +30,14 @@ public sealed class ReplicaBackupTests
     }
 
     [Fact]
+    public void A_set_that_is_past_the_retention_gives_no_replica()
+    {
+        var set = s_set with { Timeline = 3, IsPastRetention = true };
+
+        Assert.NotNull(ReplicaBackup.WhyUnfit(set, TimelinePath.Parse(History, 3)!));
+    }
+
+    [Fact]
     public void Without_the_history_an_older_timeline_is_not_trusted() =>
         Assert.NotNull(ReplicaBackup.WhyUnfit(s_set with { Timeline = 2 }, TimelinePath.Alone(3)));
 }

@@ -189,9 +189,11 @@ public static class SiteRestorePlan
         var node = RepositoryHost.Of(deployment, unfit.Repository) ?? site.Primary!;
         return FinalSteps.BackUp(deployment, node, unfit.Repository, site.DatabaseSize, run) with
         {
-            Why = unfit.HasPageErrors is true
-                ? $"{unfit.Label}, the newest set, has damaged pages. Patroni would restore them into the replica."
-                : $"{unfit.Label}, the newest set, ended after the primary had left its timeline. "
+            Why = $"{unfit.Label}, the newest set, " + unfit switch
+            {
+                { HasPageErrors: true } => "has damaged pages. Patroni would restore them into the replica.",
+                { IsPastRetention: true } => "is past the retention. The replica would wait for WAL that has expired.",
+                _ => "ended after the primary had left its timeline. "
                     + "Patroni would restore it, and the replica would never start.",
         };
     }

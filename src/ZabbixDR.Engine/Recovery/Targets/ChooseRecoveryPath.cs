@@ -36,12 +36,12 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
     /// <summary>
     /// Chooses the path to any target except a transaction or a restore point, which only the WAL can locate.
     /// </summary>
-    public RecoveryVerdict Choose() => _followed.Count == 0 ? NoWindow() : search.Target.Kind switch
+    public RecoveryVerdict Choose() => OrKeptEnd(_followed.Count == 0 ? NoWindow() : search.Target.Kind switch
     {
         RecoveryTargetKind.Time or RecoveryTargetKind.Lsn => Within(),
         RecoveryTargetKind.Immediate => Immediate(),
         _ => Latest(),
-    };
+    });
 
     /// <summary>The verdict for a transaction ID that the primary has not assigned yet.</summary>
     /// <param name="next">The next transaction ID of the primary.</param>
@@ -51,11 +51,11 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
             + "For a transaction on a timeline that the cluster has left, add -TargetTimeline.");
 
     /// <summary>The verdict for a transaction or a restore point that the WAL does not contain.</summary>
-    public RecoveryVerdict NotInWal() => Refused(
+    public RecoveryVerdict NotInWal() => OrKeptEnd(Refused(
         $"it is not in the archived WAL that follows the backup sets, since {Text(_followed.Min(one => one.From))}"
             + (windows.Windows.Any(IsOfEarlierDatabase) ? $"; older sets were not searched: {BeforeUpgrade}" : ""),
         "If it was committed in the last minutes, the primary may not have archived it yet: wait, or run "
-            + "Find-PgRecoveryTarget -After 5m -ArchiveWal. Get-PgRecoveryWindow shows what the archive has.");
+            + "Find-PgRecoveryTarget -After 5m -ArchiveWal. Get-PgRecoveryWindow shows what the archive has."));
 
     /// <summary>
     /// The newest backup set of the best window, for a target that may be in WAL which the primary has not archived
@@ -64,13 +64,36 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
     public RecoveryVerdict SearchAgain()
     {
         const string Why = "the search is repeated after the primary has archived its remaining WAL";
-        return _followed[0].Hole is null ? Reached(_followed[0], Why, needsMoreWal: true) : NotInWal();
+        return _followed[0].Hole is null && new KeptSetEnds(windows).Of(_followed[0]) is null
+            ? Reached(_followed[0], Why, needsMoreWal: true)
+            : NotInWal();
+    }
+
+    // The usual advice at a gap is to repair it or to accept it. This gap is intended, and -Immediate avoids it.
+    private RecoveryVerdict OrKeptEnd(RecoveryVerdict verdict)
+    {
+        // Another timeline, or a repository that could not be read, may reach the target.
+        var mayBeElsewhere = search.Set is null
+            && (windows.Failures.Count > 0 || (verdict.IsAmbiguous && search.Target.AsTime is not null));
+        if (verdict.Path is { Gap: null } || mayBeElsewhere || search.Target.Kind == RecoveryTargetKind.Immediate
+            || new KeptSetEnds(windows).MeantBy(search) is not { } set)
+        {
+            return verdict;
+        }
+
+        return Refused(
+            $"{set.Label} was kept beyond the retention, and the WAL after it has expired: it restores only to its own "
+                + $"end, {Text(set.StoppedAt)}",
+            $"To recover to that end, replace the target with: -Immediate -BackupSet {set.Label} -Repository "
+                + $"{set.Repository}. Get-PgRecoveryWindow shows what the other sets reach.");
     }
 
     private static IReadOnlyList<PgRecoveryWindow> Follow(RecoveryWindows windows, RecoverySearch search)
     {
-        var followed = windows.Windows.Where(window => IsFollowed(window, search))
-            .Where(window => search.Repository is null || search.Repository == window.Repository);
+        var followed = windows.Windows.Where(window => IsFollowed(windows, window, search))
+            .Where(window => search.Repository is null || search.Repository == window.Repository)
+            .Where(window => search.Target.Kind != RecoveryTargetKind.Latest
+                || new KeptSetEnds(windows).Of(window) is null);
         if (search.Set is { } label)
         {
             followed = followed.Where(window => window.Sets.Contains(label))
@@ -90,7 +113,7 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         ];
     }
 
-    private static bool IsFollowed(PgRecoveryWindow window, RecoverySearch search)
+    private static bool IsFollowed(RecoveryWindows windows, PgRecoveryWindow window, RecoverySearch search)
     {
         if (search.Timeline is { } timeline)
         {
@@ -98,10 +121,11 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         }
 
         // The end of a backup set is the same state on every timeline. So a set of a timeline that the cluster has left
-        // needs only its label.
+        // needs only its label. That of a kept set may look foreign, because the history files have expired.
         var isEndOfSet = search is { Set: not null, Target.Kind: RecoveryTargetKind.Immediate };
-        return window.Branch == PgTimelineBranch.Current
-            || (window.Branch is PgTimelineBranch.Left or PgTimelineBranch.EarlierDatabase && isEndOfSet);
+        var isOwn = window.Branch is PgTimelineBranch.Left or PgTimelineBranch.EarlierDatabase
+            || windows.SetsOf(window).Any(set => set.Label == search.Set && (set.IsKept || set.IsPastRetention));
+        return window.Branch == PgTimelineBranch.Current || (isOwn && isEndOfSet);
     }
 
     private static bool IsOfEarlierDatabase(PgRecoveryWindow window) =>
@@ -117,7 +141,9 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
             && window.Repository == (search.Repository ?? window.Repository));
         if (meant.Count > 0 && meant.TrueForAll(IsOfEarlierDatabase))
         {
-            return Refused($"no backup set fits the cluster: {BeforeUpgrade}", RemedyAfterUpgrade);
+            var named = meant.SelectMany(SetsOf).FirstOrDefault(set => set.Label == search.Set);
+            var version = named is null ? "" : $"; {named.Label} is of PostgreSQL {named.DatabaseVersion}";
+            return Refused($"no backup set fits the cluster: {BeforeUpgrade}{version}", RemedyAfterUpgrade);
         }
 
         others.RemoveAll(IsOfEarlierDatabase);
@@ -230,7 +256,7 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
     private PgRecoveryWindow Extend(PgRecoveryWindow window)
     {
         var (now, exact) = (Clock.Now, PgWindowEdge.Exact);
-        return window.IsCurrent && window.Timeline == archiving!.Timeline
+        return window.IsCurrent && window.Timeline == archiving!.Timeline && new KeptSetEnds(windows).Of(window) is null
             ? window with { UpperEdge = now, UpperEdgeIs = exact, UpperEdgeLsn = archiving.Lsn }
             : window;
     }

@@ -28,6 +28,12 @@ internal sealed class FindRecoveryLoss(
     /// <param name="path">The path to it.</param>
     public async Task<RecoveryLoss> RunAsync(RecoveryTarget target, RecoveryPath path)
     {
+        // The first lost commit has expired. The first one that is still archived may be months later.
+        if (target.Kind == RecoveryTargetKind.Immediate && path.Set is { IsPastRetention: true, StoppedAt: var end })
+        {
+            return new($"all that was committed since {TargetTime.Text(end)}: {Ages.Text(now - end)}", end);
+        }
+
         var primary = windows.Read.Cluster.Primary;
         var repository = path.Set.Repository;
         var followed = windows.LastSpanOf(path)

@@ -11,7 +11,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// </summary>
 /// <remarks>
 /// <para>Use it on a schedule. Without a target, it picks a random backup set and a random time, so that scheduled
-/// drills test all of them in the course of time.</para>
+/// drills test all of them in the course of time. A kept set that is past the retention is drilled only if you name it.
+/// That drill ends with the set, and does not count for Test-DrReadiness.</para>
 /// <para>It restores the set with pgBackRest into a directory of its own. It starts PostgreSQL there without a network
 /// and with archiving off, and replays archived WAL to the target. PostgreSQL's log must say that it stopped there.
 /// Then it reads Zabbix's version, hosts, items and newest value. pg_amcheck checks the tables and indexes of all

@@ -130,6 +130,22 @@ internal sealed class ArchivedCluster
         return this;
     }
 
+    /// <summary>Expires the WAL before a set as pgBackRest does. The older sets stay as kept ones.</summary>
+    public ArchivedCluster ExpireBefore(string label)
+    {
+        var first = _sets.FindIndex(set => set.Label == label);
+        var start = WalSegment.Parse(_sets[first].WalStart, Size)!.Value;
+        for (var older = 0; older < first; older++)
+        {
+            _sets[older] = _sets[older] with { KeptAs = PgBackRestKeep.Protected, IsPastRetention = true };
+        }
+
+        _lost.UnionWith(_wal.Keys.Where(segment => segment.Name(Size) is var name
+            && string.CompareOrdinal(name, start.Name(Size)) < 0 && _sets.TrueForAll(set => set.WalStop != name)));
+        _historiesLost.UnionWith(_histories.Keys.Where(timeline => timeline < start.Timeline));
+        return this;
+    }
+
     /// <summary>A timeline's history file is gone from the archive.</summary>
     public ArchivedCluster LoseHistory(int timeline)
     {
@@ -188,7 +204,7 @@ internal sealed class ArchivedCluster
         return (await new FindRecoveryLoss(read, CommitsAsync, _transaction, At(now)).RunAsync(target, way)).Text;
     }
 
-    private Task<IReadOnlyList<WalCommit>> CommitsAsync(int repository, SegmentToSearch segment) =>
+    public Task<IReadOnlyList<WalCommit>> CommitsAsync(int repository, SegmentToSearch segment) =>
         Task.FromResult<IReadOnlyList<WalCommit>>(_wal[WalSegment.Parse(segment.Name, Size)!.Value]);
 
     private RepositoryContent Content(int repository, IReadOnlyCollection<WalSegment> lost)

@@ -9,7 +9,8 @@ internal static class RandomDrillTarget
     /// <summary>
     /// Chooses one of the backup sets, each with the same probability, and a time for which a real recovery would use
     /// that set: after the set stopped, before the next set stopped, and before the last archived commit. If there is
-    /// no such time, the target is the end of the set.
+    /// no such time, the target is the end of the set. A set that is past the retention is left out: it would test
+    /// neither the recent backups nor their WAL.
     /// </summary>
     /// <param name="windows">The recovery windows.</param>
     /// <param name="request">The options of the drill.</param>
@@ -19,7 +20,7 @@ internal static class RandomDrillTarget
     {
         var choices = windows.Windows.Where(window => Matches(window, request))
             .SelectMany(window => windows.SetsOf(window).Select(set => (Window: window, Set: set)))
-            .Where(choice => request.Set is null || choice.Set.Label == request.Set)
+            .Where(choice => (request.Set is null || choice.Set.Label == request.Set) && !choice.Set.IsPastRetention)
             .ToList();
         if (choices.Count == 0)
         {

@@ -200,6 +200,12 @@ public sealed class RunDrill
         IProgress<OperationMessage>? messages,
         CancellationToken cancellation)
     {
+        // Readiness asks whether the recent backups restore. An old kept set says nothing about them.
+        if (_script.Path.Set.IsPastRetention)
+        {
+            return;
+        }
+
         // A drill may skip pg_amcheck. It must not clear the warning about a damaged index.
         var database = _script.Path.Set.SystemIdentifier;
         var skipsChecksums = _script.Request.Skipped.Contains(PgDrillSubject.Checksums);
