@@ -246,15 +246,30 @@ internal sealed record StandaloneServer(
     public string Shown() => ShellQuoting.Quote([$"{BinDirectory}/postgres", "-D", DataDirectory, .. AllOptions()]);
 
     /// <summary>This server, for which the archive ends before a segment; unchanged for null.</summary>
-    public StandaloneServer EndingBefore(string? segment)
+    /// <remarks>On any timeline: PostgreSQL would take the parent's segment, and replay what was given up.</remarks>
+    public StandaloneServer EndingBefore(string? segment) =>
+        segment is null ? this : BeforeEachFetch($"case %f in ????????{segment[8..]}) exit 1; esac; ");
+
+    /// <summary>This server, which begins its new timeline above a used one; unchanged for null.</summary>
+    /// <remarks>
+    /// PostgreSQL takes the first number after the recovery's timeline that has no history file, and pgBackRest expires
+    /// old history files. With a number that was used before, archiving collides with old WAL, and expire removes the
+    /// WAL of new backups. So restore_command answers for the numbers between with an empty file. PostgreSQL only tests
+    /// that it exists, as pg_wal/RECOVERYHISTORY, and then removes it (existsTimeLineHistory in timeline.c).
+    /// </remarks>
+    /// <param name="timeline">The timeline that the recovery follows.</param>
+    /// <param name="used">The highest timeline that was used.</param>
+    public StandaloneServer Above(int timeline, int? used) => used is null ? this : BeforeEachFetch(
+        "case %f in *.history) t=$((0x$(basename %f .history))); "
+        + $"[ $t -gt {timeline} ] && [ $t -le {used} ] && exec touch \"%p\"; esac; ");
+
+    private StandaloneServer BeforeEachFetch(string code)
     {
         const string Setting = "restore_command=";
-        return segment is null ? this : this with { Options = [.. Options.Select(Guard)] };
+        return this with { Options = [.. Options.Select(Insert)] };
 
-        // On any timeline: PostgreSQL would take the parent's segment instead, and replay what was given up.
-        string Guard(string option) => option.StartsWith(Setting, StringComparison.Ordinal)
-            ? option.Insert(Setting.Length, $"case %f in ????????{segment[8..]}) exit 1; esac; ")
-            : option;
+        string Insert(string option) =>
+            option.StartsWith(Setting, StringComparison.Ordinal) ? option.Insert(Setting.Length, code) : option;
     }
 
     private string[] AllOptions() =>

@@ -127,7 +127,8 @@ public static class ClusterRestorePlan
         var (target, replicas, set) = (facts.Target, facts.Replicas, facts.Path.Set);
         var postgres = deployment.Topology.Postgres!;
         var (goal, timeline) = (facts.Goal, facts.Path.Timeline);
-        var server = target.Standalone(deployment, set, target.DataDirectory).EndingBefore(facts.Path.Gap?.Hole);
+        var server = target.Standalone(deployment, set, target.DataDirectory).EndingBefore(facts.Path.Gap?.Hole)
+            .Above(timeline, facts.Path.Use.HiddenTimeline);
         var restore = deployment.PgBackRest.RestoreOn(target.Node)
             .RestoreSet(set, goal, timeline, target.DataDirectory);
         var backupNode = RepositoryHost.Of(deployment, set.Repository) ?? target.Node;

@@ -274,7 +274,7 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
         var pause = request.Target.Kind == RecoveryTargetKind.Latest ? [] : StandaloneSettings.Pausing;
         var beside = recovery.StopsFirst ? [] : StandaloneSettings.Beside;
         var server = target.Standalone(deployment, set, data, !recovery.StopsFirst, [.. pause, .. beside])
-            .EndingBefore(recovery.Path.Gap?.Hole);
+            .EndingBefore(recovery.Path.Gap?.Hole).Above(recovery.Path.Timeline, recovery.Path.Use.HiddenTimeline);
         return server with { IsBackground = !recovery.StopsFirst, Leaves = recovery.Leaves };
     }
 }

@@ -16,10 +16,13 @@ internal static class FindRecoveryPath
         var listing = await ListAsync(deployment, search, cancellation).ConfigureAwait(false);
         var (read, path) = await ChooseAsync(deployment, search, listing, isArchiving, cancellation)
             .ConfigureAwait(false);
+        var use = await StanzaUse.ReadAsync(deployment, search, read.Read, path, cancellation).ConfigureAwait(false);
+        path = path with { Use = use };
         var loss = (path.Gap, search) switch
         {
             ({ } gap, _) => new(LossAt(gap, read), gap.UpperEdge),
-            (_, { NewHost: not null, Target.AsTime: { } time }) => new($"what was committed after {Text(time)}", time),
+            (_, { NewHost: not null, Target.AsTime: { } time }) => LossAfter(time),
+            (_, { NewHost: not null, Target.Kind: RecoveryTargetKind.Immediate }) => LossAfter(path.Set.StoppedAt),
             _ => await RecoveryJudge.LossAsync(deployment, search, read, path, cancellation).ConfigureAwait(false),
         };
         var unread = read.Failures.Select(failure => failure.Finding).ToList();
@@ -70,6 +73,8 @@ internal static class FindRecoveryPath
             listing = read.Read.Without(path.Set.Repository, unreadable);
         }
     }
+
+    private static RecoveryLoss LossAfter(DateTimeOffset time) => new($"what was committed after {Text(time)}", time);
 
     private static string LossAt(PgRecoveryWindow gap, RecoveryWindows read) =>
         $"what was committed after {Text(gap.UpperEdge)}: {read.Read.DescribeGap(gap.Hole!)}";

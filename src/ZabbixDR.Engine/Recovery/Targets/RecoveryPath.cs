@@ -30,6 +30,9 @@ internal sealed record RecoveryPath(PgBackRestBackup Set, int Timeline, string W
     /// <summary>The window at whose gap the recovery ends instead of at its target; null if it does not.</summary>
     public PgRecoveryWindow? Gap { get; init; }
 
+    /// <summary>What a cluster that is recovered along this path must not destroy.</summary>
+    public StanzaUse Use { get; init; } = StanzaUse.None;
+
     /// <summary>The target that PostgreSQL gets.</summary>
     public RecoveryTarget TargetFor(RecoveryTarget wanted) =>
         StopsBefore is { } first ? RecoveryTarget.To(first, exclusive: true)
