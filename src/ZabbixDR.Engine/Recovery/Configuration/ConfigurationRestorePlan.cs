@@ -73,7 +73,7 @@ public static class ConfigurationRestorePlan
         RequireAgreements(state);
         var replicas = parts.HasFlag(StateParts.PatroniCluster) ? Replicas(deployment, state) : [];
         var nodes = request.RestartService ? facts.Nodes.ConvertAll(node => WithRestarts(node, replicas)) : facts.Nodes;
-        return new PlanDraft("Restore configuration files", Steps(run, nodes, request.RestartService))
+        return new PlanDraft("Restore configuration files", Steps(state.Topology, run, nodes, request.RestartService))
         {
             Observed =
             [
@@ -87,10 +87,12 @@ public static class ConfigurationRestorePlan
     }
 
     /// <summary>The procedure: all steps, in order.</summary>
+    /// <param name="topology">The topology.</param>
     /// <param name="run">The run.</param>
     /// <param name="nodes">The nodes with their files.</param>
     /// <param name="applies">Whether to put the system's settings into effect. Otherwise the user is told how.</param>
-    internal static DrPlanStep[] Steps(string run, IReadOnlyList<NodeToRestore> nodes, bool applies) =>
+    internal static DrPlanStep[] Steps(
+        DrTopology topology, string run, IReadOnlyList<NodeToRestore> nodes, bool applies) =>
     [
         // 1. Write all new files beside the old ones. If that fails on any node, nothing in use was changed.
         .. PlanSteps.InParallel(nodes.Select(node => PrepareFiles.Plan(node, run))),
@@ -98,6 +100,7 @@ public static class ConfigurationRestorePlan
         // 2. Exchange them by renaming. The old files are kept.
         .. PlanSteps.InParallel(
             nodes.Select(node => PutFilesInPlace.Plan(node, run) with { LeavesSettings = !applies })),
+        .. PlanSteps.InParallel(nodes.Select(node => GuardKeptBackups.Plan(topology, node))),
 
         // 3. Apply kernel settings and the like, which the services may need.
         .. PlanSteps.InParallel(nodes.Where(_ => applies)

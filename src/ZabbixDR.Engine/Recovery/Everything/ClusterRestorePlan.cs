@@ -142,6 +142,8 @@ public static class ClusterRestorePlan
             //    None may meet a member of an earlier attempt that still runs.
             .. PlanSteps.InParallel(facts.Units.Select(one => HostFilesPlan.Fence(one.Node, one.Unit, run))),
             .. PlanSteps.InParallel([
+                .. deployment.Nodes.All.Select(
+                    node => GuardKeptBackups.Plan(deployment.Topology, node, facts.Path.Use.KeptIn)),
                 .. facts.SystemSettings.Select(host => ApplySystemSettings.OnNewHost(host.Node, host.Settings, run)),
                 .. facts.Members.SelectMany(DataOnNewHost.MoveAside),
                 .. Start(node => !node.Definition.Roles.Contains(NodeRole.Postgres)),

@@ -69,7 +69,8 @@ public static class HostFilesPlan
 
         async Task<HostFiles> ReadFilesAsync(NewHost host)
         {
-            var archived = archives.Nodes[host.Node.Name];
+            var archived = await GuardedFiles.KeepAsync(deployment, archives.Nodes[host.Node.Name], host, cancellation)
+                .ConfigureAwait(false);
             return new HostFiles(
                 host,
                 await HostToRebuild.FindFilesAsync(deployment, archived, host, cancellation).ConfigureAwait(false),
@@ -87,7 +88,7 @@ public static class HostFilesPlan
         AddressRules.Require(moves);
         var steps = Array.TrueForAll(facts.Hosts, one => one is { Files: null, Host.Move: { Edits: [], Supplied: [] } })
             ? []
-            : Steps(run, [.. facts.Hosts.Select(one => (one.Host, one.Files, one.Host.OwnUnits))]);
+            : Steps(state.Topology, run, [.. facts.Hosts.Select(one => (one.Host, one.Files, one.Host.OwnUnits))]);
         var notices = facts.Hosts.SelectMany(one => RebuildNotices.For(one.Host.Node.Name, one.Left));
         return new PlanDraft("Put the configuration on the new hosts", steps)
         {
@@ -98,6 +99,7 @@ public static class HostFilesPlan
 
     /// <summary>The procedure: all steps, in order.</summary>
     internal static IReadOnlyList<DrPlanStep> Steps(
+        DrTopology topology,
         string run,
         IReadOnlyList<(NewHost Host, NodeToRestore? Files, IReadOnlyList<string> OwnUnits)> hosts)
     {
@@ -111,13 +113,14 @@ public static class HostFilesPlan
 
             // 2. Put them in place, and stop what the packages have started. With its configuration and without data,
             //    Patroni would create a new, empty database. A fence that was set before would be moved aside with the
-            //    old files. Then replace the addresses that have changed.
+            //    old files. Then replace the addresses that have changed, and protect the kept backups.
             // 3. Apply the system's settings, and start the mounts and timers of the old hosts. The repository may be
             //    on such a mount, or need a restored CA. The firewall follows in the second run.
             .. PlanSteps.InParallel([
                 .. files.Select(node => PutFilesInPlace.Plan(node, run) with { Undo = FilesStay }),
                 .. hosts.SelectMany(host => host.Host.Units, (host, unit) => Fence(host.Host.Node, unit, run)),
                 .. hosts.Select(host => ReplaceAddresses.Plan(host.Host.Node, host.Host.Move, run)),
+                .. files.Select(node => GuardKeptBackups.Plan(topology, node.Node)),
                 .. files.Select(node => ApplySystemSettings.OnNewHost(node.Node, SystemSetting.Of(node.Paths), run)),
                 .. hosts.Where(host => host.OwnUnits.Count > 0)
                     .Select(host => EnableUnits.Plan("own-units", host.Host.Node, host.OwnUnits)),

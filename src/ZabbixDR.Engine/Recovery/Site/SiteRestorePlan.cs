@@ -195,6 +195,7 @@ public static class SiteRestorePlan
                 { IsPastRetention: true } => "is past the retention. The replica would wait for WAL that has expired.",
                 _ => "ended after the primary had left its timeline. "
                     + "Patroni would restore it, and the replica would never start.",
+            },
         };
     }
 
@@ -207,6 +208,7 @@ public static class SiteRestorePlan
             host.Files is { } files ? PutFilesInPlace.Plan(files, run) with { Undo = FilesStay } : null,
             .. host.Units.Select(unit => Fence(host.Node, unit, run)),
             ReplaceAddresses.Plan(host.Node, host.Move, run),
+            host.Files is null ? null : GuardKeptBackups.Plan(deployment.Topology, host.Files),
             ApplySystemSettings.OnNewHost(host.Node, host.Settings, run),
             host.OwnUnits.Count > 0 ? EnableUnits.Plan("own-units", host.Node, host.OwnUnits) : null,
             .. host.Member is { } member ? DataOnNewHost.MoveAside(member) : [],

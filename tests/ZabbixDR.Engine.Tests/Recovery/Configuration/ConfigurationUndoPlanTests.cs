@@ -33,6 +33,7 @@ public sealed class ConfigurationUndoPlanTests
     {
         var folder = new FolderToRestore("/etc/patroni", "/etc/patroni", ["/etc/patroni/config.yml"]);
         var steps = ConfigurationRestorePlan.Steps(
+            Simulation.SimulatedTopology.Of,
             Run,
             [.. nodes.Select(node => new NodeToRestore(node, new ArchiveToRestore("/a", ""), [folder], 1, []))],
             applies: false);

@@ -219,7 +219,7 @@ internal static class SimulatedPlans
             run,
             new ConfigurationRestoreRequest(new Dictionary<string, string>(), [], RestartService: true),
             "Restore configuration files",
-            ConfigurationRestorePlan.Steps(run, [restored], applies: true));
+            ConfigurationRestorePlan.Steps(world.Session.Topology, run, [restored], applies: true));
     }
 
     /// <summary>The configuration files of a member of etcd: one is replaced, and a folder was lost.</summary>

@@ -1,0 +1,44 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.PgBackRest.Config;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
+
+namespace ZabbixDR.Engine.Recovery.Everything;
+
+/// <summary>
+/// A file that <see cref="GuardKeptBackups"/> has edited differs from its archive. A repeated command would restore it
+/// again, and -WhatIf would never show the second run. So such a file stays.
+/// </summary>
+internal static class GuardedFiles
+{
+    public static async Task<ArchivedNode> KeepAsync(
+        DeploymentSession deployment, ArchivedNode archived, NewHost host, CancellationToken cancellation)
+    {
+        if (GuardKeptBackups.Plan(deployment.Topology, host.Node) is not { } guard)
+        {
+            return archived;
+        }
+
+        var restored = new RestoredFiles(deployment.Configuration, archived, host.Node);
+        var files = host.Paths.PgBackRestConfigFiles;
+        var sources = await PgBackRestSources.ReadAsync(
+            files,
+            path => restored.ReadAsync(path, cancellation),
+            files[0] == PgBackRestSources.DefaultFile ? ListAsync : null).ConfigureAwait(false);
+        foreach (var (path, text) in RetentionGuard.Edits(sources, deployment.PgBackRest.Stanza, guard.Repositories))
+        {
+            // The step that replaces addresses expects the archived file.
+            if (archived.Move.Edits.All(edit => edit.Path != restored.Resolve(path))
+                && await NodeFiles.ReadTextAsync(host.Node, path, cancellation).ConfigureAwait(false) == text)
+            {
+                archived = archived with { Kept = [.. archived.Kept, path] };
+            }
+        }
+
+        return archived;
+
+        async Task<IReadOnlyList<string>> ListAsync() =>
+            await restored.ListAsync(PgBackRestSources.Folder, cancellation).ConfigureAwait(false) ?? [];
+    }
+}
