@@ -65,6 +65,12 @@ internal sealed record CheckRecoveredData : StandaloneServerStep
             throw PointInTimeErrors.DatabaseMissing(Node, What, database, failure);
         }
 
+        // src/backend/utils/fmgr/dfmgr.c. Without its version of TimescaleDB, a database answers no query.
+        if (failure is not null && failure.ProgramError.Contains("could not access file", StringComparison.Ordinal))
+        {
+            throw PointInTimeErrors.ExtensionLibraryMissing(Node, What, failure);
+        }
+
         // The data may be right even so. The copy cannot be changed, so nobody could mend the cause.
         if (content is null)
         {

@@ -38,6 +38,17 @@ internal static class PointInTimeErrors
         "Free some space there, recover on a node that has enough with -Node, "
             + $"or recover over the current data with -InPlace. {NothingChanged}");
 
+    /// <error>The recovered database needs a library that is not installed, such as an older TimescaleDB.</error>
+    public static DrException ExtensionLibraryMissing(string? node, string what, DrException failure) =>
+        DrException.Of(
+            DrErrorKind.Precondition,
+            node,
+            what,
+            $"the recovered database needs a library that is not installed: {failure.Finding}",
+            "The backup may be older than an update of that extension. Install the version that it needs on all "
+                + "database hosts, beside the one in use, and resume the run.",
+            failure);
+
     /// <error>The recovered server has no usable Zabbix database.</error>
     public static DrException DatabaseMissing(string? node, string what, string database, DrException failure) =>
         DrException.Of(
