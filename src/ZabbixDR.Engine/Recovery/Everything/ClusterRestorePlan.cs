@@ -36,7 +36,8 @@ public static class ClusterRestorePlan
 
     /// <summary>Checks what the request and the topology tell already before the configuration is restored.</summary>
     /// <exception cref="DrException">
-    /// <c>SectionMissing</c>, <c>NotAServer</c>, <c>FreshNeedsPassword</c>, <c>FreshNeedsRoot</c>.
+    /// <c>SectionMissing</c>, <c>NotAServer</c>, <c>FreshNeedsPassword</c>, <c>FreshNeedsRoot</c>,
+    /// <c>RebuildTargetAmbiguous</c>.
     /// </exception>
     public static void Check(DeploymentSession deployment, ClusterRestoreRequest request)
     {
@@ -45,6 +46,11 @@ public static class ClusterRestorePlan
         if (request.Node is { } name && deployment.Nodes.With(NodeRole.Postgres).All(node => node.Name != name))
         {
             throw PointInTimeErrors.NotAServer(name);
+        }
+
+        if (request is { Immediate: true, Time: not null })
+        {
+            throw RebuildTargetAmbiguous();
         }
 
         if (request.Time is { } time && time > Clock.Now)
@@ -106,7 +112,12 @@ public static class ClusterRestorePlan
         RebuildRules.RequireLost(state);
         var set = facts.Path.Set;
         state.With(state.Descriptions with { Set = set }).Drift.Require(RebuildAgreements.Database);
-        var time = facts.Goal.AsTime is null ? "" : $", as of {facts.Goal}";
+        var time = facts.Goal.Kind switch
+        {
+            RecoveryTargetKind.Time => $", as of {facts.Goal}",
+            RecoveryTargetKind.Immediate => $", as of the end of {set.Label}",
+            _ => "",
+        };
         return new PlanDraft($"Rebuild the whole deployment from backups{time}", Steps(deployment, run, facts))
         {
             Loses = facts.Loss + (facts is { StopsAtGap: true, Path.Gap: null } ? AtDamage : ""),
@@ -166,6 +177,7 @@ public static class ClusterRestorePlan
                 RecoverToTarget.Plan(target, server, goal) with
                 {
                     Repository = set.Repository,
+                    EndOfSet = goal.Kind == RecoveryTargetKind.Immediate ? set.StoppedAt : null,
                     StopsAtGap = facts.StopsAtGap,
                     NotAfter = facts.Path.Gap is null ? null : facts.Time,
                 },
@@ -225,6 +237,14 @@ public static class ClusterRestorePlan
 
         static bool IsTlsServer(string unit) => unit.Contains("backrest", StringComparison.OrdinalIgnoreCase);
     }
+
+    /// <error>A rebuild was given both a time and the end of a backup set as its target.</error>
+    private static DrException RebuildTargetAmbiguous() => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        "Reading the recovery target",
+        "-TargetTime and the end of a backup set are two targets",
+        "Give only one of them. To recover to a time from a certain set, use -BackupSet with -TargetTime.");
 
     private static IEnumerable<string> LeftOfEtcd(ClusterToRestore facts)
     {

@@ -1,4 +1,7 @@
+using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
@@ -27,6 +30,17 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
     /// <summary>The time to recover to; null for the end of the archive.</summary>
     public DateTimeOffset? Time { get; init; }
 
+    /// <summary>Whether the recovery ends with the backup set.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Immediate { get; init; }
+
+    /// <summary>
+    /// The time after which configuration archives and snapshots are not used; null for none. The repository cannot be
+    /// read before the configuration is restored, so only the label tells the time of a set.
+    /// </summary>
+    [JsonIgnore]
+    public DateTimeOffset? AsOf => Time ?? (Immediate ? BackupLabel.In(Set ?? "")?.OwnTime : null);
+
     /// <summary>The label of the backup set; null for the last one before the target.</summary>
     public string? Set { get; init; }
 
@@ -43,7 +57,12 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         ClusterRestorePlan.MakeAsync(deployment, this, run, cancellation);
 
-    internal override IEnumerable<string> ToDo(DrPlan plan) => RebuildNotices.AfterMove(plan);
+    // The first run has edited the files, but its advice is off the screen by now.
+    internal override IEnumerable<string> ToDo(DrPlan plan) =>
+        AsOf is null || plan.First<GuardKeptBackups>() is null
+            ? RebuildNotices.AfterMove(plan)
+            : RebuildNotices.AfterMove(plan).Append(
+                $"The restored jobs may be older than the settings that keep backups. {GuardKeptBackups.Renewal}");
 
     internal override PlanOutline Outline(DrPlan plan) => new(
         "the backups; data that the new hosts have is moved aside",
@@ -68,8 +87,8 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
         var (reached, primary) = (times.Time(PointInTimeFacts.ReachedTime), history.Plan.First<WaitForPrimary>());
         return new RunFigures
         {
-            LastCommit = reached,
-            Outage = RunFigures.Between(reached, times.WritableAt(primary)),
+            LastCommit = reached ?? (history.Plan.First<RecoverToTarget>() as RecoverToTarget)?.EndOfSet,
+            Outage = Immediate ? null : RunFigures.Between(reached, times.WritableAt(primary)),
             RecoveryTime = times.WorkUntil(history.Plan.First<WaitForZabbix>() ?? primary),
         };
     }
@@ -86,8 +105,15 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
                 .Any(step => step is RestoreBackupSet || (step is TakeFullBackup && !history.SkipsBackup));
     }
 
+    private RecoveryTarget Target => (Time, Immediate) switch
+    {
+        ({ } time, _) => RecoveryTarget.To(time, exclusive: false),
+        (_, true) => new(RecoveryTargetKind.Immediate, null, IsExclusive: false),
+        _ => RecoveryTarget.Latest,
+    };
+
     internal RecoverySearch Search(string node) =>
-        new(Time is { } time ? RecoveryTarget.To(time, false) : RecoveryTarget.Latest, Set, Repository, Timeline)
+        new(Target, Set, Repository, Timeline)
         {
             NewHost = node,
             StopsAtGap = StopAtWalGap,
@@ -97,7 +123,8 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
 
     internal CmdletCall Command() => new CmdletCall("Restore-DrCluster")
         .With(nameof(Node), Node)
-        .With("TargetTime", Time is { } time ? RecoveryTarget.To(time, false).Value : null)
+        .With("TargetTime", Target.Value)
+        .With(nameof(Immediate), Immediate)
         .With("TargetTimeline", Timeline)
         .With("BackupSet", Set)
         .With(nameof(Repository), Repository)
@@ -123,7 +150,8 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
         var next = damage switch
         {
             { Other: { } set } => same with { Set = set.Label, Repository = set.Repository },
-            { Gap: { } gap } => same with { Set = gap.Sets.Contains(Set) ? Set : null, StopAtWalGap = true },
+            { Gap: { } gap } when !Immediate =>
+                same with { Set = gap.Sets.Contains(Set) ? Set : null, StopAtWalGap = true },
             _ => null,
         };
         return (

@@ -87,7 +87,7 @@ internal sealed record ClusterToRestore(
             .ConfigureAwait(false);
         var members = await Task.WhenAll(hosts.Where(host => host.Node.Definition.Roles.Contains(NodeRole.Etcd))
             .Select(host => ReadMemberAsync(host, run, cancellation))).ConfigureAwait(false);
-        var snapshot = await LastSnapshot.FindAsync(deployment, path.Set, request.Time, cancellation)
+        var snapshot = await LastSnapshot.FindAsync(deployment, path.Set, request.AsOf, cancellation)
             .ConfigureAwait(false);
         var users = await EtcdUsersToCreate.FindAsync(deployment, target.Node, cancellation).ConfigureAwait(false);
         return new ClusterToRestore(path, loss, target, [.. servers.Where(server => server != target)], members)

@@ -72,7 +72,8 @@ internal sealed class PointInTimeFigures(PointInTimeRequest request, RunHistory 
 
     public RunFigures Measure()
     {
-        var reached = _times.Time(PointInTimeFacts.ReachedTime);
+        var reached = _times.Time(PointInTimeFacts.ReachedTime)
+            ?? (Plan.First<RecoverToTarget>() as RecoverToTarget)?.EndOfSet;
         var recoveryTime = _times.WorkUntil(PointInTimeOutline.ServiceIsUp(Plan));
         if (!HadPrimary)
         {

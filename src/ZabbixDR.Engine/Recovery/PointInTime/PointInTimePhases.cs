@@ -110,6 +110,7 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
         RecoverToTarget.Plan(Target, _copy, Request.Target) with
         {
             Repository = Set.Repository,
+            EndOfSet = Request.Target.Kind == RecoveryTargetKind.Immediate ? Set.StoppedAt : null,
             StopsAtGap = recovery.Path.Gap is not null && Request.Target.Kind == RecoveryTargetKind.Latest,
         },
         CheckRecoveredData.Plan(Target, _copy, Request.Target, Set, Postgres),

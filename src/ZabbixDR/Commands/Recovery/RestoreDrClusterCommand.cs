@@ -2,7 +2,6 @@ using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Recovery.Everything;
-using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
@@ -39,6 +38,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Rebuilds everything as it was before an attack.</para>
 /// </example>
 /// <example>
+/// <code>Restore-DrCluster -Immediate -BackupSet 20260101-010000F</code>
+/// <para>Rebuilds everything as it was at the end of a kept backup, with the configuration from its time.</para>
+/// </example>
+/// <example>
 /// <code>Restore-DrCluster -RepositoryTime '2026-03-14 02:40:00+00'</code>
 /// <para>Rebuilds everything from a bucket whose objects were deleted after this time.</para>
 /// </example>
@@ -57,28 +60,11 @@ namespace ZabbixDR.Commands.Recovery;
 /// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(VerbsData.Restore, "DrCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(DrRun))]
-public sealed class RestoreDrClusterCommand : RunCmdlet
+public sealed class RestoreDrClusterCommand : RebuildTargetCmdlet
 {
     /// <summary>Node on which PostgreSQL is restored. It becomes the primary. Default: the first one.</summary>
     [Parameter(Position = 0), ArgumentCompleter(typeof(NodeCompleter)), ValidateNotNullOrEmpty]
     public string? Node { get; set; }
-
-    /// <summary>Timeline to follow, if the archive has several ends. Get-PgRecoveryWindow lists them.</summary>
-    [Parameter]
-    [Alias("Ta", "Tar", "Targ", "Targe", "Target", "TargetT", "TargetTi", "TargetTim")]
-    [ValidateRange(1, int.MaxValue)]
-    public int? TargetTimeline { get; set; }
-
-    /// <summary>
-    /// Time to recover to, with its offset. The configuration archive and the etcd snapshot are then the last ones
-    /// before it. Default: the end of the archived WAL.
-    /// </summary>
-    [Parameter, Moment, ValidateNotNullOrEmpty]
-    public string? TargetTime { get; set; }
-
-    /// <summary>Label of the backup set. Default: the last one before the target.</summary>
-    [Parameter, ArgumentCompleter(typeof(SeenCompleter<PgBackRestBackup>)), Form(TextForm.BackupLabel)]
-    public string? BackupSet { get; set; }
 
     /// <summary>
     /// Path of the configuration archive, or NODE:PATH of a copy, as in Location of Get-DrConfigurationBackup. Default:
@@ -88,20 +74,12 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
     [Alias("A")]
     public string? ArchivePath { get; set; }
 
-    /// <summary>Number of the repository. Default: the one that answers and reaches furthest.</summary>
-    [Parameter, ValidateRange(1, 256)]
-    public int? Repository { get; set; }
-
     /// <summary>
     /// For a bucket with versioning: a time before its objects were deleted or overwritten, with its offset. A run
     /// between the other two brings back what the bucket had then. It removes no version that has data.
     /// </summary>
     [Parameter, Moment, ValidateNotNullOrEmpty]
     public string? RepositoryTime { get; set; }
-
-    /// <summary>Time zone of a time without an offset, such as Europe/Berlin.</summary>
-    [Parameter, ArgumentCompleter(typeof(TimeZoneCompleter)), ValidateNotNullOrEmpty]
-    public string? TimeZone { get; set; }
 
     /// <summary>Recovers up to a missing or damaged WAL segment, and loses what was archived after it.</summary>
     [Parameter]
@@ -117,14 +95,9 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
     /// <inheritdoc/>
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
-        // Scripts may have -TargetTime as an abbreviation of -TargetTimeline.
-        int? timeline = ushort.TryParse(TargetTime, out var number) && number > 0 ? number : null;
-        var request = new ClusterRestoreRequest(Node, timeline ?? TargetTimeline)
+        var request = RequestFor(Node) with
         {
-            Time = timeline is null && TargetTime is not null ? Parse(TargetTime) : null,
-            Set = BackupSet,
             ArchivePath = ArchivePath,
-            Repository = Repository,
             StopAtWalGap = StopAtWalGap,
             AdmitNewAddress = AdmitNewAddress,
         };
@@ -132,11 +105,11 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
         UndeleteRequest? undelete = null;
         if (RepositoryTime is not null)
         {
-            undelete = new UndeleteRequest(Parse(RepositoryTime), Repository, Node);
+            undelete = new UndeleteRequest(Parse(RepositoryTime), request.Repository, Node);
             request = request with { Repository = UndeletePlan.Check(Deployment, undelete).Number };
         }
 
-        var archives = await FindArchivesAsync(ArchivePath, Deployment.Nodes.All, cancellation, before: request.Time);
+        var archives = await FindArchivesAsync(ArchivePath, Deployment.Nodes.All, cancellation, before: request.AsOf);
 
         var hostFiles = new HostFilesRequest(ArchiveOfNodes.ByNode(archives)) { AdmitNewAddress = AdmitNewAddress };
         var files = await HostFilesPlan.MakeAsync(Deployment, hostFiles, cancellation);
@@ -153,10 +126,10 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
             return;
         }
 
-        await FetchSnapshotAsync(request.Time, cancellation);
+        await FetchSnapshotAsync(request.AsOf, cancellation);
         var plan = await ClusterRestorePlan.MakeAsync(
             Deployment, request with { Archives = hostFiles.Archives }, cancellation);
-        if (request.Time is not null)
+        if (request.AsOf is not null)
         {
             Say($"Patroni's settings are the last ones before the target: {ClusterRestorePlan.SettingsOf(plan)}.");
         }
@@ -164,6 +137,4 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
         WarnOfWhatIsLeft(plan);
         await RunPlanAsync(plan, details: null, cancellation);
     }
-
-    private DateTimeOffset Parse(string time) => Engine.Recovery.Targets.TargetTime.Parse(time, TimeZone);
 }

@@ -39,6 +39,11 @@ internal sealed record RecoverToTarget : StandaloneServerStep
     /// <summary>The time that was asked for, if only the storage's clock says that a gap comes first.</summary>
     public DateTimeOffset? NotAfter { get; init; }
 
+    /// <summary>
+    /// The end of the backup set, if that is the target. Its WAL may have no commit that tells the time of the data.
+    /// </summary>
+    public DateTimeOffset? EndOfSet { get; init; }
+
     /// <param name="server">The server to recover.</param>
     /// <param name="standalone">How PostgreSQL is started.</param>
     /// <param name="target">Where the recovery stops.</param>

@@ -1,0 +1,66 @@
+using System.Management.Automation;
+using ZabbixDR.Completers;
+using ZabbixDR.Engine.Recovery.Everything;
+using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
+
+namespace ZabbixDR.Commands.Recovery;
+
+/// <summary>A cmdlet that takes the state to which a whole deployment is rebuilt.</summary>
+public abstract class RebuildTargetCmdlet : RunCmdlet
+{
+    /// <summary>Timeline to follow, if the archive has several ends. Get-PgRecoveryWindow lists them.</summary>
+    [Parameter]
+    [Alias("Ta", "Tar", "Targ", "Targe", "Target", "TargetT", "TargetTi", "TargetTim")]
+    [ValidateRange(1, int.MaxValue)]
+    public int? TargetTimeline { get; set; }
+
+    /// <summary>
+    /// Time to recover to, with its offset. The configuration archive and the etcd snapshot are then the last ones
+    /// before it. Default: the end of the archived WAL.
+    /// </summary>
+    [Parameter, Moment, ValidateNotNullOrEmpty]
+    public string? TargetTime { get; set; }
+
+    /// <summary>Label of the backup set. Default: the last one before the target.</summary>
+    [Parameter, ArgumentCompleter(typeof(SeenCompleter<PgBackRestBackup>)), Form(TextForm.BackupLabel)]
+    public string? BackupSet { get; set; }
+
+    /// <summary>Number of the repository. Default: the one that answers and reaches furthest.</summary>
+    [Parameter, ValidateRange(1, 256)]
+    public int? Repository { get; set; }
+
+    /// <summary>Time zone of a time without an offset, such as Europe/Berlin.</summary>
+    [Parameter, ArgumentCompleter(typeof(TimeZoneCompleter)), ValidateNotNullOrEmpty]
+    public string? TimeZone { get; set; }
+
+    /// <summary>
+    /// Recovers only to the end of the backup set, as a kept set that is past the retention needs it. With -BackupSet,
+    /// the configuration archive and the etcd snapshot are the last ones before that set began.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter Immediate { get; set; }
+
+    /// <summary>Backup set from Get-PgBackRestBackup, to recover to its end as with -Immediate.</summary>
+    [Parameter(ValueFromPipeline = true), Deserialized(typeof(PgBackRestBackup)), ValidateNotNull]
+    public PgBackRestBackup? InputObject { get; set; }
+
+    /// <inheritdoc/>
+    protected override bool TakesOneInput => true;
+
+    /// <summary>A request with the target, the set and the repository.</summary>
+    private protected ClusterRestoreRequest RequestFor(string? node)
+    {
+        // Scripts may have -TargetTime as an abbreviation of -TargetTimeline.
+        int? timeline = ushort.TryParse(TargetTime, out var number) && number > 0 ? number : null;
+        return new ClusterRestoreRequest(node, timeline ?? TargetTimeline)
+        {
+            Time = timeline is null && TargetTime is not null ? Parse(TargetTime) : null,
+            Immediate = Immediate || InputObject is not null,
+            Set = BackupSet ?? InputObject?.Label,
+            Repository = Repository ?? InputObject?.Repository,
+        };
+    }
+
+    private protected DateTimeOffset Parse(string time) => Engine.Recovery.Targets.TargetTime.Parse(time, TimeZone);
+}
