@@ -155,21 +155,28 @@ public sealed partial class RecoveredDataTests(LabFixture fixture, ITestOutputHe
         var halves = page.Split("\n## Roll back\n");
         var version = await ZabbixAsync("SELECT mandatory FROM dbversion");
 
-        var before = await TypeAsync(halves[0]);
+        var backRest = new LabPgBackRest(Lab);
+        await using var first = await backRest.AmendAsync("pg-siteA", "");
+        await using var second = await backRest.AmendAsync("pg-siteB", "");
+        using var session = ModuleSession.Open(Fixture.TopologyWith("    full: 2\n", "    full: 2\n    keep: true\n"));
+        session.Run("Install-PgBackRestConfiguration -Merge -Confirm:$false").Require();
+
+        var before = await TypeAsync(session, halves[0]);
         var begun = DateTimeOffset.UtcNow;
         await ZabbixAsync("UPDATE dbversion SET mandatory = mandatory + 1000000; ALTER TABLE hosts ADD upgraded int");
         var patch = await ZabbixAsync("SELECT xmin FROM dbversion");
 
-        // The page has two ways back, and only one can be taken. The one without a restore point is only planned.
+        // The page has two ways back, and only one can be taken. The one without a kept backup is only planned.
         var search = Block().Matches(halves[1]).Single(one => one.Value.Contains("$patches", StringComparison.Ordinal));
         var planned = search.Groups["commands"].Value.TrimEnd().Replace("6h", $"'{begun:O}'", StringComparison.Ordinal);
         var found = Fixture.Session.Run($"{planned} -WhatIf").Require().As<PgWalTransaction>();
-        var after = await TypeAsync(halves[1].Replace(search.Value, "", StringComparison.Ordinal));
+        var after = await TypeAsync(session, halves[1].Replace(search.Value, "", StringComparison.Ordinal));
 
         Assert.Equal(patch, $"{Assert.Single(found).Xid}");
         Assert.True(Assert.Single(before.OfType<PgRecoveryTarget>()).IsReachable);
         var result = Assert.Single(after.OfType<PgPointInTimeRestore>());
-        Assert.Equal("at restore point \"before-upgrade\"", result.Stop.Split(',')[0]);
+        Assert.Equal("after reaching consistency", result.Stop);
+        Assert.DoesNotContain(session.Run("Get-PgBackRestBackup").Require().As<PgBackRestBackup>(), set => set.IsKept);
         await GoOnAsync(isEmptied: false);
         Assert.Equal(
             $"{version}|f",
@@ -177,7 +184,7 @@ public sealed partial class RecoveredDataTests(LabFixture fixture, ITestOutputHe
         await LeftNothingAsync();
     }
 
-    private async Task<List<object>> TypeAsync(string text)
+    private async Task<List<object>> TypeAsync(ModuleSession session, string text)
     {
         var results = new List<object>();
         foreach (var block in Block().Matches(text).Select(match => match.Groups))
@@ -185,7 +192,7 @@ public sealed partial class RecoveredDataTests(LabFixture fixture, ITestOutputHe
             var commands = block["commands"].Value;
             if (block["shell"].Value == "powershell")
             {
-                var run = Fixture.Session.Run($"$ConfirmPreference = 'None'; {commands}").Require();
+                var run = session.Run($"$ConfirmPreference = 'None'; {commands}").Require();
                 results.AddRange(run.Output.Select(item => item.BaseObject));
                 continue;
             }
