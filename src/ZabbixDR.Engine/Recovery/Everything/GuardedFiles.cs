@@ -26,7 +26,7 @@ internal static class GuardedFiles
             files,
             path => restored.ReadAsync(path, cancellation),
             files[0] == PgBackRestSources.DefaultFile ? ListAsync : null).ConfigureAwait(false);
-        foreach (var (path, text) in RetentionGuard.Edits(sources, deployment.PgBackRest.Stanza, guard.Repositories))
+        foreach (var (path, text) in RetentionEdits.Of(sources, deployment.PgBackRest.Stanza, guard.Repositories))
         {
             // The step that replaces addresses expects the archived file.
             if (archived.Move.Edits.All(edit => edit.Path != restored.Resolve(path))

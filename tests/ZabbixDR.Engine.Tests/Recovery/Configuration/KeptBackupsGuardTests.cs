@@ -18,7 +18,7 @@ public sealed class KeptBackupsGuardTests
             "# mine\n[global]\nrepo1-retention-full=30\nrepo1-retention-full-type=time\nrepo2-retention-full=2\n",
             [(Included, "[zabbix:expire]\nrepo1-retention-diff=3\n[other]\nrepo1-retention-diff=4\n")]);
 
-        var edits = RetentionGuard.Edits(sources, "zabbix", [1]);
+        var edits = RetentionEdits.Of(sources, "zabbix", [1]);
 
         Assert.Equal(
             [
@@ -27,7 +27,7 @@ public sealed class KeptBackupsGuardTests
                 (Included, "[zabbix:expire]\nrepo1-retention-diff=9999999\n[other]\nrepo1-retention-diff=4\n"),
             ],
             edits);
-        Assert.Empty(RetentionGuard.Edits(new(Main, edits[0].Text, [edits[1]]), "zabbix", [1]));
+        Assert.Empty(RetentionEdits.Of(new(Main, edits[0].Text, [edits[1]]), "zabbix", [1]));
     }
 
     [Theory]

@@ -43,7 +43,7 @@ internal sealed record GuardKeptBackups : NodeStep
             Why = "pgBackRest ignores the marks of kept sets, and the restored file may be older than they are.",
             Commands =
             [
-                .. repositories.SelectMany(one => RetentionGuard.OptionsOf(one.Number))
+                .. repositories.SelectMany(one => RetentionEdits.OptionsOf(one.Number))
                     .Select(option => $"(edit pgbackrest.conf, if it removes sets) {option.Name}={option.Value}"),
             ],
             Idempotent = true,
@@ -95,6 +95,6 @@ internal sealed record GuardKeptBackups : NodeStep
         var platform = await NodePlatform.ReadAsync(Seen, cancellation).ConfigureAwait(false);
         var files = new NodePaths(Deployment.Topology, platform).PgBackRestConfigFiles;
         var sources = await PgBackRestSources.ReadAsync(Seen, files, User, cancellation).ConfigureAwait(false);
-        return RetentionGuard.Edits(sources, Deployment.PgBackRest.Stanza, Repositories);
+        return RetentionEdits.Of(sources, Deployment.PgBackRest.Stanza, Repositories);
     }
 }

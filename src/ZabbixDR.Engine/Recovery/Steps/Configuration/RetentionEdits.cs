@@ -3,7 +3,7 @@ using ZabbixDR.Engine.PgBackRest.Config;
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 /// <summary>Edits pgBackRest's files so that it removes no set of some repositories. All else stays.</summary>
-internal static class RetentionGuard
+internal static class RetentionEdits
 {
     private static readonly string[] s_commands = ["backup", "expire"];
 
@@ -15,7 +15,7 @@ internal static class RetentionGuard
     ];
 
     /// <summary>The files that must change, with their new texts.</summary>
-    public static IReadOnlyList<(string Path, string Text)> Edits(
+    public static IReadOnlyList<(string Path, string Text)> Of(
         PgBackRestSources sources, string stanza, IEnumerable<int> repositories)
     {
         var whole = ConfigurationText.Parse(sources.Whole ?? "");
