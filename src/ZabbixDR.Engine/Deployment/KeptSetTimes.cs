@@ -1,8 +1,9 @@
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.PgBackRest.Info;
 
 namespace ZabbixDR.Engine.Deployment;
 
-/// <summary>The times at which the kept backup sets ended. A configuration archive of each time stays.</summary>
+/// <summary>The times at which the kept backup sets began and ended. An archive of each time stays.</summary>
 internal static class KeptSetTimes
 {
     // If the nodes do not share a repository, the first answer may lack the sets that another node has.
@@ -31,10 +32,14 @@ internal static class KeptSetTimes
                 var read = await deployment.PgBackRest.ReadAsync(node, repository.Number, stop).ConfigureAwait(false);
                 return read.Failures is [var failure, ..]
                     ? throw failure
-                    : [.. read.Backups.Where(set => set.IsKept).Select(set => set.StoppedAt)];
+                    : [.. read.Backups.Where(set => set.IsKept).SelectMany(TimesOf)];
             }
         }
 
         return [.. times.Distinct()];
     }
+
+    // A rebuild chooses its archive before it can read the repository, so it knows only the time in the label.
+    private static DateTimeOffset[] TimesOf(PgBackRestBackup set) =>
+        [BackupLabel.In(set.Label)?.OwnTime ?? set.StartedAt, set.StoppedAt];
 }
