@@ -7,7 +7,7 @@ namespace ZabbixDR.Lab.Tests;
 [Collection(LabTestGroup.Name)]
 [Trait("Category", "Campaign")]
 [Trait(TestMethod.MinutesTrait, "8")]
-public sealed class KeptBackupTests(LabFixture fixture, ITestOutputHelper output) : StorageGround(fixture, output)
+public sealed class KeptSetRecoveryTests(LabFixture fixture, ITestOutputHelper output) : StorageGround(fixture, output)
 {
     private const string Second = "/mnt/backup/second";
 
