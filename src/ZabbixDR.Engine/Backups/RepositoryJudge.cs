@@ -227,7 +227,8 @@ internal sealed class RepositoryJudge(
         WalArchive archive, RecoverySpans spans, List<PgBackRestBackup> withExpiredWal)
     {
         var missing = new SortedSet<WalSegment>(spans.Backups.SelectMany(spans.MissingFor));
-        var broken = spans.Find().Where(span => span.Hole is not null && !span.Backups.All(withExpiredWal.Contains));
+        var broken = spans.Find().Where(span => span.Hole is not null
+            && !(span.Backups[^1].IsPastRetention ? span.IsPastRetention : span.Backups.All(withExpiredWal.Contains)));
         foreach (var span in broken)
         {
             var number = span.Hole!.Value.Number;

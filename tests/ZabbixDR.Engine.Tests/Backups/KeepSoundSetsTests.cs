@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.Tests.Recovery.Copy.Drill;
 
 namespace ZabbixDR.Engine.Tests.Backups;
@@ -31,6 +32,19 @@ public sealed class KeepSoundSetsTests
             why,
             KeepSoundSets.Why(
                 all, [.. all.Where((_, index) => char.IsLower(sets[index])).Select(set => (1, set.Label))], isNamed));
+    }
+
+    [Fact]
+    public void An_old_kept_set_does_not_replace_the_last_valid_one()
+    {
+        var kept = DrillSamples.Set("kept", s_start) with { IsPastRetention = true };
+        var valid = DrillSamples.Set("valid", s_start.AddDays(300));
+        var damaged = DrillSamples.Set("damaged", s_start.AddDays(307)) with { HasPageErrors = true };
+
+        Assert.NotNull(KeepSoundSets.Why([kept, valid, damaged], [Removal("valid")]));
+        Assert.Null(KeepSoundSets.Why([kept, valid, damaged], [Removal("kept")]));
+
+        static Expiry Removal(string label) => new(new(label, 1, TimeSpan.Zero), new([(1, label)], []), null);
     }
 
     [Fact]

@@ -10,8 +10,12 @@ namespace ZabbixDR.Engine.PgBackRest.Wal;
 internal sealed record RecoverySpan(
     TimelinePath Way, IReadOnlyList<PgBackRestBackup> Backups, WalSegment Last, WalSegment? Hole)
 {
-    /// <summary>Whether the retention has passed all sets, so that the WAL after them is meant to be gone.</summary>
-    public bool IsPastRetention => Backups.All(backup => backup.IsPastRetention);
+    /// <summary>
+    /// Whether the retention has passed all sets, so that the WAL after them is meant to be gone. That does not hold
+    /// for a later timeline: a recovery from such a set has begun it.
+    /// </summary>
+    public bool IsPastRetention =>
+        Backups.All(backup => backup.IsPastRetention) && Last.Timeline == Backups[^1].Timeline;
 
     /// <summary>
     /// The first time at which a set had certainly ended. pgBackRest records whole seconds, rounded down (backupTime in

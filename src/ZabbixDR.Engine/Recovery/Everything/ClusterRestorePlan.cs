@@ -142,7 +142,11 @@ public static class ClusterRestorePlan
             .Above(timeline, facts.Path.Use.HiddenTimeline);
         var restore = deployment.PgBackRest.RestoreOn(target.Node)
             .RestoreSet(set, goal, timeline, target.DataDirectory);
-        var backupNode = RepositoryHost.Of(deployment, set.Repository) ?? target.Node;
+
+        // Patroni builds the replicas from the first repository with sets. After a rollback to a kept set of another
+        // one, none of those is in the new history.
+        var backupRepository = (set.IsPastRetention ? facts.Path.Use.OfReplicas : null) ?? set.Repository;
+        var backupNode = RepositoryHost.Of(deployment, backupRepository) ?? target.Node;
         var cluster = string.Join(',', facts.Members.Select(member => member.InitialCluster));
         var etcd = facts.Members.Select(member => member.Node.Name).ToList();
         List<INode> servers = [target.Node, .. replicas.Select(one => one.Node)];
@@ -199,7 +203,7 @@ public static class ClusterRestorePlan
                 facts.Zabbix.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, PrimaryIsUp))),
 
             // 4. Take a full backup on the new timeline. Then Patroni builds the replicas from it.
-            FinalSteps.BackUp(deployment, backupNode, set.Repository, set.DatabaseSize, run) with
+            FinalSteps.BackUp(deployment, backupNode, backupRepository, set.DatabaseSize, run) with
             {
                 Primary = target.Node.Name,
             },

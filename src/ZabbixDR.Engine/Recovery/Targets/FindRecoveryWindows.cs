@@ -23,7 +23,7 @@ internal sealed class FindRecoveryWindows(RepositoriesRead read, Func<int, Reten
         {
             foreach (var archive in content.Archives)
             {
-                var (spans, current, why) = SpansOf(content, archive);
+                var (spans, current, why) = AfterRollback(content, SpansOf(content, archive));
                 whyUnknown ??= spans.Count == 0 ? null : why;
                 foreach (var span in spans)
                 {
@@ -64,6 +64,34 @@ internal sealed class FindRecoveryWindows(RepositoriesRead read, Func<int, Reten
             [.. spans.Select(span => span.Way.Timeline).Distinct()],
             timeline => WasAbandonedBefore(newest, archive, timeline));
         return (current is null ? spans : finder.Find(own: current), current, why);
+    }
+
+    // After a rollback to before all sets of a repository, its only end is the timeline that was given up, and that
+    // reaches furthest. So if no primary can be asked, the repository with a set for the new timeline decides.
+    private (IReadOnlyList<RecoverySpan> Spans, int? Current, string? WhyUnknown) AfterRollback(
+        RepositoryContent content, (IReadOnlyList<RecoverySpan> Spans, int? Current, string? Why) own)
+    {
+        if (read.Cluster.Primary is not null || own is not { Current: { } current, Spans: [var first, ..] })
+        {
+            return own;
+        }
+
+        foreach (var other in read.Repositories.Where(one => one.Repository != content.Repository))
+        {
+            if (other.ArchiveOf(first.Backups[0].SystemIdentifier) is { } theirs
+                && SpansOf(other, theirs) is var (spans, decided, why) && !(decided <= current)
+                && spans.Any(span => IsRollbackAfter(current, span)))
+            {
+                return (own.Spans, decided, why);
+            }
+        }
+
+        return own;
+
+        bool IsRollbackAfter(int timeline, RecoverySpan span) =>
+            span.Way.Forks.Any(fork => fork.IsUndoing && fork.Timeline > timeline)
+            && !own.Spans.SelectMany(one => one.Backups).Any(
+                backup => span.Way.Passes(backup.Timeline!.Value, PgLsn.Parse(backup.LsnStop!)));
     }
 
     // Only the cluster is backed up. It has left a timeline that does not lead through its newest set, and to which

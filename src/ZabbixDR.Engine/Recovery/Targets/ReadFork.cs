@@ -29,7 +29,10 @@ internal sealed class ReadFork(Func<SegmentToSearch, Task<IReadOnlyList<WalCommi
             var segment = span.Span.Way.At(number, size);
             if (!span.Archive.Segments.TryGetValue(segment, out var file))
             {
-                break;
+                // The WAL before a kept set has expired, and the first segment after its restore may be months younger.
+                var kept = span.Span.Backups.LastOrDefault(
+                    set => set.IsPastRetention && PgLsn.Parse(set.LsnStop!) <= fork.At);
+                return (kept?.StoppedAt ?? left, leftAt, began);
             }
 
             var ends = await commits(span.Segment(number)).ConfigureAwait(false);

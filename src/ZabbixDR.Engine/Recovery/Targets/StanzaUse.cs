@@ -16,6 +16,9 @@ internal sealed record StanzaUse(int? HiddenTimeline, IReadOnlyList<int> KeptIn)
 
     public static StanzaUse None { get; } = new(null, []);
 
+    /// <summary>The repository from which Patroni restores replicas; null if it is not known.</summary>
+    public int? OfReplicas { get; init; }
+
     /// <summary>Asks the repositories that the search has left out too, unless a primary tells its timeline.</summary>
     public static async Task<StanzaUse> ReadAsync(
         DeploymentSession deployment,
@@ -63,6 +66,9 @@ internal sealed record StanzaUse(int? HiddenTimeline, IReadOnlyList<int> KeptIn)
         }
 
         var kept = sets.Where(set => set.IsKept || set.IsPastRetention).Select(set => set.Repository);
-        return new(used.Max() > found ? used.Max() : null, [.. kept.Distinct()]);
+        return new(used.Max() > found ? used.Max() : null, [.. kept.Distinct()])
+        {
+            OfReplicas = sets.Min(set => (int?)set.Repository),
+        };
     }
 }

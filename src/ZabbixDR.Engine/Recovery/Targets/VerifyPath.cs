@@ -28,9 +28,9 @@ internal sealed class VerifyPath(
             return verdict;
         }
 
-        if (search is { NewHost: not null, Target.AsTime: not null } && own.Window.UpperEdgeIs != PgWindowEdge.Exact)
+        if (search is { NewHost: not null, Target.AsTime: { } time } && own.Window.UpperEdgeIs != PgWindowEdge.Exact)
         {
-            return search.Timeline is null ? FindOtherTimeline(chosen) ?? verdict : verdict;
+            return search.Timeline is null ? FindOtherTimeline(chosen, own, time) ?? verdict : verdict;
         }
 
         var other = search.Timeline is null
@@ -40,13 +40,33 @@ internal sealed class VerifyPath(
     }
 
     // Without the WAL, it is not known whether two timelines had parted before the target.
-    private RecoveryVerdict? FindOtherTimeline(RecoveryPath chosen) =>
-        path.Others.FirstOrDefault(other => path.Covers(other) && other.Sets.Contains(chosen.Set.Label)) is { } left
-            ? RecoveryVerdict.Ambiguous(
+    private RecoveryVerdict? FindOtherTimeline(RecoveryPath chosen, WindowSpan own, DateTimeOffset time)
+    {
+        var isUndone = IsBeforeRollback(chosen.Set, own, time);
+        var left = path.Others.FirstOrDefault(
+            other => path.Covers(other) && (isUndone || other.Sets.Contains(chosen.Set.Label)));
+        if (left is not null)
+        {
+            return RecoveryVerdict.Ambiguous(
                 $"the timelines {chosen.Timeline} and {left.Timeline} both reach this time",
                 $"For the history that the cluster had at last, add -TargetTimeline {chosen.Timeline}. For what a "
-                + $"recovery or a failover had given up, add -TargetTimeline {left.Timeline}.")
-            : null;
+                + $"recovery or a failover had given up, add -TargetTimeline {left.Timeline}.");
+        }
+
+        return !isUndone ? null : RecoveryVerdict.Ambiguous(
+            $"the original data of {TargetTime.Text(time)} is no longer archived: the cluster was rolled back to "
+                + $"{chosen.Set.Label} since, and timeline {chosen.Timeline} has the data of "
+                + $"{TargetTime.Text(chosen.Set.StoppedAt)} for that time",
+            $"To recover to the data of the current timeline, add -TargetTimeline {chosen.Timeline}.");
+    }
+
+    // The WAL of the timeline that a rollback to a kept set has left is expired, so no other window has that set. The
+    // segment of the fork was archived soon after the rollback.
+    private static bool IsBeforeRollback(PgBackRestBackup set, WindowSpan own, DateTimeOffset time) =>
+        set.IsPastRetention && own.Span.Way.Forks.Any(fork =>
+            fork.IsUndoing && fork.At >= PgLsn.Parse(set.LsnStop!)
+            && own.Archive.Segments.GetValueOrDefault(
+                own.Span.Way.At(fork.At.Position / own.Archive.SegmentSize, own.Archive.SegmentSize))?.Time > time);
 
     // PostgreSQL stops at the first commit that is stamped later than the target. After a failover to a server whose
     // clock is behind, that commit may come before others that are stamped earlier.

@@ -34,8 +34,14 @@ internal sealed class ArchivedCluster
     /// <summary>What waits on the primary to be archived.</summary>
     public IReadOnlyList<PgWaitingWal>? Waiting { get; set; } = [];
 
+    /// <summary>False if no host can read the WAL, as on new hosts.</summary>
+    public bool IsReadable { get; set; } = true;
+
     /// <summary>A second repository lacks these segments too.</summary>
     public IReadOnlyList<WalSegment>? LostInSecond { get; set; }
+
+    /// <summary>The labels of the only sets of the second repository; null for all.</summary>
+    public IReadOnlyList<string>? SetsInSecond { get; set; }
 
     /// <summary>The database of PostgreSQL 16 from which this one was upgraded.</summary>
     public ArchivedCluster? Earlier { get; set; }
@@ -124,6 +130,13 @@ internal sealed class ArchivedCluster
         return this;
     }
 
+    /// <summary>Nothing was committed in a segment.</summary>
+    public ArchivedCluster Idle(int timeline, long segment)
+    {
+        _wal[new WalSegment(timeline, segment)].Clear();
+        return this;
+    }
+
     public ArchivedCluster Lose(int timeline, long segment)
     {
         _lost.Add(new WalSegment(timeline, segment));
@@ -169,7 +182,9 @@ internal sealed class ArchivedCluster
         var repositories = new List<RepositoryContent> { Content(1, _lost) };
         if (LostInSecond is { } lost)
         {
-            repositories.Add(Content(2, lost));
+            var second = Content(2, lost);
+            repositories.Add(
+                second with { Backups = [.. second.Backups.Where(one => SetsInSecond?.Contains(one.Label) ?? true)] });
         }
 
         var read = new RepositoriesRead(null, repositories, [], Waiting) { Cluster = Cluster };
@@ -178,7 +193,7 @@ internal sealed class ArchivedCluster
             {
                 var last = (archive.DatabaseId == 0 ? Earlier! : this)._wal[span.Last].MaxBy(commit => commit.Time);
                 return Task.FromResult(
-                    last is null || archive.DatabaseId == 0
+                    last is null || archive.DatabaseId == 0 || !IsReadable
                         ? new WindowEdge(archive.Segments[span.Last].Time, null, "no commit")
                         : new WindowEdge(last.Time, last.Lsn, null));
             });
@@ -187,10 +202,10 @@ internal sealed class ArchivedCluster
     /// <summary>The verdict as a recovery gets it, but for transactions and restore points.</summary>
     public async Task<RecoveryVerdict> JudgeAsync(
         RecoveryTarget target, int? timeline = null, string? set = null, bool isArchiving = false,
-        bool stopsAtGap = false)
+        bool stopsAtGap = false, string? newHost = null)
     {
         var read = await ReadAsync(set);
-        var search = new RecoverySearch(target, set, null, timeline) { StopsAtGap = stopsAtGap };
+        var search = new RecoverySearch(target, set, null, timeline) { StopsAtGap = stopsAtGap, NewHost = newHost };
         var path = new ChooseRecoveryPath(read, search, isArchiving ? Cluster.Primary : null);
         return await new VerifyPath(read, path, CommitsAsync).RunAsync(search, path.Choose());
     }

@@ -45,6 +45,7 @@ public sealed class KeptSetRecoveryTests(LabFixture fixture, ITestOutputHelper o
 
         Assert.Contains("Install-DrSchedule", said, StringComparison.Ordinal);
         await RequireRecoveredAsync(rows: 100, abandoned);
+        await ExpectAsync("'for replicas: ' + (Get-PgBackRestBackup -Latest).Repository", "for replicas: 1");
         await OnServersAsync("test $(grep -c '^repo[12]-retention-.*=9999999$' /etc/pgbackrest/pgbackrest.conf) = 4");
         await BackRest.RunAsync(await Lab.LeaderAsync(), "--stanza=zabbix-cluster", "expire");
         await TypeAsync("Install-PgBackRestConfiguration -Merge; Backup-DrConfiguration");
