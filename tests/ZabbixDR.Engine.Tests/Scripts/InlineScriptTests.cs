@@ -11,6 +11,8 @@ public sealed class InlineScriptTests
     [
         ("ArchiveCommand.cs", 2086, "$new is a list of options"),
         ("RestoreCommand.cs", 2046, "find prints nothing, or one path without spaces"),
+        ("StandaloneServer.cs", 2194, "PostgreSQL replaces %f with the name of the file"),
+        ("StandaloneServer.cs", 2170, "the numbers of the timelines are filled in"),
         ("StdinSecrets.cs", 2163, "the line is an assignment"),
         ("TerminalLifeline.cs", 2034, "it reads only to see the end of the input"),
         ("MakeSeed.cs", 2154, "owner_of in as-owner.sh sets $owner"),
