@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.Recovery.Targets;
 using static ZabbixDR.Engine.Tests.Recovery.Targets.ArchivedCluster;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Targets;
