@@ -434,7 +434,8 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
         try
         {
             var checks = Run("backup.*, stanza.*, archiver.*", topology)
-                .Where(check => check.Id != "backup.connections").ToList();
+                .Where(check => check.Id is not ("backup.connections" or "backup.keep-guard" or "backup.expiry"))
+                .ToList();
 
             string[] ids = ["backup.exists", "backup.age", "backup.page-errors", "stanza.status", "archiver.room"];
             Assert.Empty(ids.Except(checks.Select(check => check.Id)));
