@@ -15,11 +15,11 @@ public static class FindPrimary
     /// <summary>Reads the servers' roles, all at once.</summary>
     /// <exception cref="DrException">
     /// Those of <see cref="PrimaryRules.RequireProvenPrimary"/>. <c>SectionMissing</c>, where the topology has no
-    /// section patroni or postgres.
+    /// section postgres.
     /// </exception>
     public static async Task<PrimaryNode> RunAsync(DeploymentSession deployment, CancellationToken cancellation)
     {
-        _ = (deployment.Patroni, deployment.Postgres);
+        _ = deployment.Postgres;
         var state = await ReadDeployment.ForChangeAsync(deployment, StateParts.ServerRoles, cancellation)
             .ConfigureAwait(false);
         return In(deployment, state);
@@ -29,7 +29,7 @@ public static class FindPrimary
     /// <exception cref="DrException">Also those of <see cref="PrimaryRules.RequireNoLateWriter"/>.</exception>
     public static async Task<PrimaryNode> ForWriteAsync(DeploymentSession deployment, CancellationToken cancellation)
     {
-        _ = (deployment.Patroni, deployment.Postgres);
+        _ = deployment.Postgres;
         var state = await ReadDeployment.ForChangeAsync(deployment, StateParts.ServerRoles, cancellation)
             .ConfigureAwait(false);
         state.RequireProvenPrimary();

@@ -25,13 +25,14 @@ public sealed class DeploymentSession : IAsyncDisposable
     {
         _access = access;
         Topology = topology;
+        Layout = topology.Layout();
         Warnings = warnings;
         Nodes = new NodeSet(topology, access);
         Configuration = OpenArchives();
-        _etcd = new(() => new EtcdCluster(topology, Require(topology.Etcd, "etcd"), Nodes, access.Secrets), Once);
+        _etcd = new(() => new EtcdCluster(topology, OfCluster(topology.Etcd, "etcd"), Nodes, access.Secrets), Once);
         _patroni = new(
             () => new PatroniClient(
-                Require(topology.Patroni, "patroni"), Nodes.With(NodeRole.Postgres), access.Secrets),
+                OfCluster(topology.Patroni, "patroni"), Nodes.With(NodeRole.Postgres), access.Secrets),
             Once);
         _pgBackRest = new(MakePgBackRest, Once);
         _postgres = new(() => new PostgresClient(Require(topology.Postgres, "postgres")), Once);
@@ -41,19 +42,27 @@ public sealed class DeploymentSession : IAsyncDisposable
     {
         _access = new SessionAccess();
         Topology = topology;
+        Layout = topology.Layout();
         Warnings = [];
         Nodes = new NodeSet(topology, reach.Node);
         Configuration = OpenArchives();
         Journals = reach.Journals;
-        _etcd = new(() => new EtcdCluster(topology, topology.Etcd!, Nodes, _access.Secrets, reach.Etcd), Once);
+        _etcd = new(
+            () => new EtcdCluster(topology, OfCluster(topology.Etcd, "etcd"), Nodes, _access.Secrets, reach.Etcd),
+            Once);
         _patroni = new(
-            () => new PatroniClient(topology.Patroni!, Nodes.With(NodeRole.Postgres), reach.Patroni), Once);
+            () => new PatroniClient(
+                OfCluster(topology.Patroni, "patroni"), Nodes.With(NodeRole.Postgres), reach.Patroni),
+            Once);
         _pgBackRest = new(MakePgBackRest, Once);
         _postgres = new(() => reach.Postgres, Once);
     }
 
     /// <summary>The topology: what should exist.</summary>
     public DrTopology Topology { get; }
+
+    /// <summary>Whether Patroni runs PostgreSQL, or systemd runs a single server.</summary>
+    public IServerLayout Layout { get; }
 
     /// <summary>The warnings about the topology file.</summary>
     public IReadOnlyList<TopologyDiagnostic> Warnings { get; }
@@ -77,11 +86,11 @@ public sealed class DeploymentSession : IAsyncDisposable
     public ConfigurationArchives Configuration { get; }
 
     /// <summary>etcd's members.</summary>
-    /// <exception cref="DrException"><c>SectionMissing</c>.</exception>
+    /// <exception cref="DrException"><c>SectionMissing</c>, <c>ClusterRequired</c>.</exception>
     public EtcdCluster Etcd => _etcd.Value;
 
     /// <summary>Patroni's members.</summary>
-    /// <exception cref="DrException"><c>SectionMissing</c>.</exception>
+    /// <exception cref="DrException"><c>SectionMissing</c>, <c>ClusterRequired</c>.</exception>
     public PatroniClient Patroni => _patroni.Value;
 
     /// <summary>pgBackRest.</summary>
@@ -116,6 +125,16 @@ public sealed class DeploymentSession : IAsyncDisposable
         Warnings = Warnings,
     };
 
+    /// <summary>Refuses a command that has no meaning for a single server.</summary>
+    /// <exception cref="DrException"><c>ClusterRequired</c>.</exception>
+    public void RequireCluster()
+    {
+        if (Layout.Choose(cluster: false, singleServer: true))
+        {
+            throw ClusterRequired();
+        }
+    }
+
     /// <inheritdoc/>
     public ValueTask DisposeAsync()
     {
@@ -132,6 +151,17 @@ public sealed class DeploymentSession : IAsyncDisposable
 
     private T Require<T>(T? settings, string section)
         where T : class => settings ?? throw SectionMissing(section);
+
+    private T OfCluster<T>(T? settings, string section)
+        where T : class
+    {
+        RequireCluster();
+        return Require(settings, section);
+    }
+
+    /// <error>The command needs a cluster, and the topology describes a single PostgreSQL server.</error>
+    private DrException ClusterRequired() => DrException.Saying(
+        DrErrorKind.Precondition, $"This command needs a cluster, but {Topology.Name} is a single PostgreSQL server.");
 
     /// <error>The topology lacks a section that the command needs.</error>
     private DrException SectionMissing(string section) => DrException.Of(

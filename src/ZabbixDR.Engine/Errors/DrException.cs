@@ -105,6 +105,13 @@ public sealed class DrException : Exception
         };
     }
 
+    /// <summary>Creates an exception whose one sentence says all. The name of the calling method is its id.</summary>
+    public static DrException Saying(DrErrorKind kind, string sentence, [CallerMemberName] string id = "")
+    {
+        var text = SafeText.Of(sentence);
+        return new DrException(id, kind, node: null, text, remedy: "", cause: null) { CameBack = text };
+    }
+
     /// <summary>Gives an id, and what was being done, to an exception that the engine has not expected.</summary>
     public static DrException Unexpected(string tried, Exception cause) =>
         cause is IOException or UnauthorizedAccessException

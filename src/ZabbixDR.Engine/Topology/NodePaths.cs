@@ -14,6 +14,12 @@ public sealed class NodePaths(DrTopology topology, PlatformLayout layout)
     /// <summary>Patroni's unit.</summary>
     public string PatroniUnit => topology.Patroni?.Unit ?? layout.PatroniUnit;
 
+    /// <summary>The unit that starts and stops PostgreSQL: Patroni's, or that of a single server.</summary>
+    public string DatabaseUnit => topology.Layout().Unit(layout);
+
+    /// <summary>The directory of a single server's postgresql.conf; null where Patroni decides that.</summary>
+    public string? PostgresConfigDirectory => topology.Layout().ConfigDirectory(layout);
+
     /// <summary>PostgreSQL's data directory; null if the topology has no PostgreSQL.</summary>
     public string? PostgresDataDirectory => topology.Postgres is { } postgres
         ? postgres.DataDirectory ?? layout.PostgresDataDirectory(postgres.Version)
@@ -43,7 +49,7 @@ public sealed class NodePaths(DrTopology topology, PlatformLayout layout)
     /// <summary>The unit of a role; null if the role has none.</summary>
     public string? UnitOf(NodeRole role) => role switch
     {
-        NodeRole.Postgres => PatroniUnit,
+        NodeRole.Postgres => DatabaseUnit,
         NodeRole.Etcd => EtcdUnit,
         NodeRole.ZabbixServer => ZabbixServerUnit,
         _ => null,

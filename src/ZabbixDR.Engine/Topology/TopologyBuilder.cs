@@ -24,9 +24,12 @@ internal sealed class TopologyBuilder
     public DrTopology Build(YamlSection root)
     {
         root.RequiredInteger("version", 1, 1);
-        var sites = ReadSites(root.RequiredSection("sites"));
-        var nodes = ReadNodes(root.RequiredSection("nodes"), sites);
-        var (postgres, pgBackRest) = (root.Section("postgres"), root.Section("pgbackrest"));
+        var (postgres, zabbix) = (root.Section("postgres"), root.Section("zabbix"));
+        var server = ReadPostgres(postgres);
+        var isSingle = server?.Unit is not null;
+        var sites = isSingle ? [ReadOnlySite(root, zabbix)] : ReadSites(root.RequiredSection("sites"));
+        var nodes = ReadNodes(root.RequiredSection("nodes"), sites, isSingle);
+        var pgBackRest = root.Section("pgbackrest");
         var hasRepository = postgres is not null && pgBackRest is not null;
         var topology = new DrTopology
         {
@@ -35,12 +38,12 @@ internal sealed class TopologyBuilder
             Access = ReadAccess(root.RequiredSection("access")),
             Sites = sites,
             Nodes = nodes,
-            Postgres = ReadPostgres(postgres),
+            Postgres = server,
             Pooler = ReadPooler(root.Section("pooler")),
             Patroni = ReadPatroni(root.Section("patroni")),
             Etcd = ReadEtcd(root.Section("etcd")),
             PgBackRest = new PgBackRestSection(Secret, nodes).Read(pgBackRest),
-            Zabbix = ReadZabbix(root.Section("zabbix")),
+            Zabbix = ReadZabbix(zabbix),
             Configuration = ReadConfiguration(root.Section("configuration"), hasRepository),
             Schedule = ReadSchedule(root.Section("schedule")),
             Readiness = ReadinessSection.Read(root.Section("readiness"), nodes, Absolute),
@@ -59,13 +62,7 @@ internal sealed class TopologyBuilder
         var sites = new List<DrSite>();
         foreach (var (name, site) in section?.Named() ?? [])
         {
-            var text = site.Text("frontend");
-            if (text is not null && !Uri.IsWellFormedUriString(text, UriKind.Absolute))
-            {
-                site.Error("frontend", $"sites.{name}.frontend must be an absolute URL, such as https://10.1.0.100.");
-            }
-
-            sites.Add(new DrSite(name, Uri.TryCreate(text, UriKind.Absolute, out var frontend) ? frontend : null)
+            sites.Add(new DrSite(name, ReadFrontend(site, $"sites.{name}"))
             {
                 Database = ReadDatabaseAddress(site.Section("database")),
             });
@@ -73,6 +70,28 @@ internal sealed class TopologyBuilder
         }
 
         return sites;
+    }
+
+    private static DrSite ReadOnlySite(YamlSection root, YamlSection? zabbix)
+    {
+        if (root.Section("sites") is not null)
+        {
+            root.KeyError("sites", () => "sites is for a cluster, but postgres.unit declares a single server."
+                + " Remove the section, and give the frontend's URL in zabbix.frontend.");
+        }
+
+        return new DrSite(ServerLayouts.OnlySite, zabbix is null ? null : ReadFrontend(zabbix, "zabbix"));
+    }
+
+    private static Uri? ReadFrontend(YamlSection section, string path)
+    {
+        var text = section.Text("frontend");
+        if (text is not null && !Uri.IsWellFormedUriString(text, UriKind.Absolute))
+        {
+            section.Error("frontend", $"{path}.frontend must be an absolute URL, such as https://10.1.0.100.");
+        }
+
+        return Uri.TryCreate(text, UriKind.Absolute, out var frontend) ? frontend : null;
     }
 
     private static DatabaseAddress? ReadDatabaseAddress(YamlSection? section)
@@ -102,13 +121,13 @@ internal sealed class TopologyBuilder
         return id;
     }
 
-    private static List<DrTopologyNode> ReadNodes(YamlSection? section, List<DrSite> sites)
+    private static List<DrTopologyNode> ReadNodes(YamlSection? section, List<DrSite> sites, bool isSingle)
     {
         var nodes = new List<DrTopologyNode>();
         var known = sites.Select(site => site.Name).ToHashSet(StringComparer.Ordinal);
         foreach (var (name, node) in section?.Named() ?? [])
         {
-            var site = node.RequiredText("site") ?? "";
+            var site = isSingle ? ServerLayouts.OnlySite : node.RequiredText("site") ?? "";
             if (site.Length > 0 && !known.Contains(site))
             {
                 node.Error("site", () => $"nodes.{name}.site: there is no site {site}.{Nearest.Hint(site, known)}"
@@ -160,7 +179,9 @@ internal sealed class TopologyBuilder
         var settings = new PostgresSettings
         {
             Version = section.RequiredInteger("version", 12, 99) ?? 0,
+            Unit = section.Name("unit", UnitCharacters),
             DataDirectory = section.NodePath("dataDirectory"),
+            ConfigDirectory = section.NodePath("configDirectory"),
             BinDirectory = section.NodePath("binDirectory"),
             Port = section.Integer("port", 1, 65535) ?? defaults.Port,
             SocketDirectory = section.NodePath("socketDirectory") ?? defaults.SocketDirectory,

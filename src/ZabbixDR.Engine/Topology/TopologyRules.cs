@@ -8,8 +8,8 @@ internal static class TopologyRules
     public static void Check(DrTopology topology, YamlSection root)
     {
         Needs(root, "postgres", topology.Postgres is null, topology, NodeRole.Postgres);
-        Needs(root, "patroni", topology.Patroni is null, topology, NodeRole.Postgres);
-        Needs(root, "etcd", topology.Etcd is null, topology, NodeRole.Etcd);
+        var checkLayout = topology.Layout().Choose<Action<DrTopology, YamlSection>>(CheckCluster, SingleServerRules.Check);
+        checkLayout(topology, root);
         CheckEtcdPlacement(topology, root);
         CheckEtcdCredentials(topology.Etcd, root);
         CheckCopies(topology, root, "etcd", "etcd.snapshots.copies", topology.Etcd?.SnapshotCopies);
@@ -20,6 +20,16 @@ internal static class TopologyRules
         CheckRepositorySites(topology, root);
         CheckNames(topology, root);
         CheckAddresses(topology, root);
+    }
+
+    private static void CheckCluster(DrTopology topology, YamlSection root)
+    {
+        Needs(root, "patroni", topology.Patroni is null, topology, NodeRole.Postgres);
+        Needs(root, "etcd", topology.Etcd is null, topology, NodeRole.Etcd);
+        if (topology.Postgres?.ConfigDirectory is not null)
+        {
+            root.Error("postgres", "postgres.configDirectory is for a single server. Patroni has its own config_dir.");
+        }
     }
 
     private static void Needs(YamlSection root, string section, bool absent, DrTopology topology, NodeRole role)

@@ -11,21 +11,27 @@ public static class TopologyText
     {
         var topology = draft.Topology;
         var text = new YamlWriter(Path.GetDirectoryName(topology.Path) ?? "/", draft.Notes);
-        text.Comment("The deployment: sites, nodes, roles and paths. Connect-DrDeployment reads this file."
+        var hasSites = topology.Layout().Choose(cluster: true, singleServer: false);
+        var parts = hasSites ? "sites, nodes" : "nodes";
+        text.Comment($"The deployment: {parts}, roles and paths. Connect-DrDeployment reads this file."
             + " Test-DrTopology compares it with the nodes.");
         text.Comment("Relative paths refer to this file's folder."
             + " A secret is given by its place: env:NAME, file:PATH or vault:NAME.");
         text.Value("version", 1);
         text.Value("name", topology.Name);
         WriteAccess(text, topology.Access);
-        WriteSites(text, topology.Sites);
-        WriteNodes(text, topology.Nodes);
+        if (hasSites)
+        {
+            WriteSites(text, topology.Sites);
+        }
+
+        WriteNodes(text, topology.Nodes, hasSites);
         WritePostgres(text, topology.Postgres);
         WritePooler(text, topology.Pooler);
         WritePatroni(text, topology.Patroni);
         WriteEtcd(text, topology.Etcd);
         PgBackRestText.Write(text, topology.PgBackRest);
-        WriteZabbix(text, topology.Zabbix);
+        WriteZabbix(text, topology.Zabbix, hasSites ? null : topology.Sites[0].Frontend);
         WriteConfiguration(text, topology.Configuration);
         WriteSchedule(text, topology.Schedule);
         ReadinessSection.Write(text, topology.Readiness);
@@ -88,15 +94,16 @@ public static class TopologyText
         }
     }
 
-    private static void WriteNodes(YamlWriter text, IReadOnlyList<DrTopologyNode> nodes)
+    private static void WriteNodes(YamlWriter text, IReadOnlyList<DrTopologyNode> nodes, bool hasSites)
     {
-        text.Section("nodes", "The hosts. For etcd and Patroni, the names are the names of the members.", () =>
+        var members = hasSites ? " For etcd and Patroni, the names are the names of the members." : "";
+        text.Section("nodes", $"The hosts.{members}", () =>
         {
             foreach (var node in nodes)
             {
                 text.Section(node.Name, null, () =>
                 {
-                    text.Value("site", node.Site);
+                    text.Value("site", hasSites ? node.Site : null);
                     text.Value("address", node.Address);
                     text.Value("sshPort", node.SshPort);
                     text.Value("machineId", node.MachineId);
@@ -115,7 +122,9 @@ public static class TopologyText
             text.Section("postgres", Comment, () =>
             {
                 text.Value("version", postgres.Version);
+                text.Value("unit", postgres.Unit);
                 text.Value("dataDirectory", postgres.DataDirectory);
+                text.Value("configDirectory", postgres.ConfigDirectory);
                 text.Value("binDirectory", postgres.BinDirectory);
                 text.Value("port", postgres.Port);
                 text.Value("socketDirectory", postgres.SocketDirectory);
@@ -193,12 +202,13 @@ public static class TopologyText
         }
     }
 
-    private static void WriteZabbix(YamlWriter text, ZabbixSettings? zabbix)
+    private static void WriteZabbix(YamlWriter text, ZabbixSettings? settings, Uri? frontend)
     {
-        if (zabbix is not null)
+        if ((settings ?? (frontend is null ? null : new ZabbixSettings())) is { } zabbix)
         {
             text.Section("zabbix", null, () =>
             {
+                text.Value("frontend", frontend?.OriginalString);
                 text.Value("serverUnit", zabbix.ServerUnit);
                 text.Value("serverConfigFile", zabbix.ServerConfigFile);
                 text.Secret("apiToken", zabbix.ApiToken);

@@ -16,6 +16,17 @@ public sealed record PostgresSettings
     /// </summary>
     public string? BinDirectory { get; init; }
 
+    /// <summary>
+    /// The systemd unit of a single server, such as postgresql@17-main.service; null where Patroni runs PostgreSQL.
+    /// </summary>
+    public string? Unit { get; init; }
+
+    /// <summary>
+    /// The absolute path of the directory with a single server's postgresql.conf; null for the default of the
+    /// operating system.
+    /// </summary>
+    public string? ConfigDirectory { get; init; }
+
     /// <summary>The port. It is also part of the name of the Unix socket.</summary>
     public int Port { get; init; } = 5432;
 

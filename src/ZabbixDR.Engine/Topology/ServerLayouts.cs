@@ -1,0 +1,38 @@
+namespace ZabbixDR.Engine.Topology;
+
+/// <summary>The two implementations of <see cref="IServerLayout"/>, and the one rule that picks between them.</summary>
+public static class ServerLayouts
+{
+    /// <summary>The name of the one site of a single server, whose topology file has no sites.</summary>
+    public const string OnlySite = "main";
+
+    /// <summary>The layout that the topology declares. Only postgres.unit makes it a single server.</summary>
+    public static IServerLayout Layout(this DrTopology topology) => topology.Postgres is { Unit: { } unit } postgres
+        ? new SingleServer(postgres, unit)
+        : new PatroniCluster(topology.Patroni);
+
+    private sealed class PatroniCluster(PatroniSettings? patroni) : IServerLayout
+    {
+        public string Service => "Patroni";
+
+        public string Unit(PlatformLayout platform) => patroni?.Unit ?? platform.PatroniUnit;
+
+        public string? ConfigDirectory(PlatformLayout platform) => null;
+
+        public T Choose<T>(T cluster, T singleServer) => cluster;
+    }
+
+    private sealed class SingleServer(PostgresSettings postgres, string unit) : IServerLayout
+    {
+        public string Service => "PostgreSQL";
+
+        public string Unit(PlatformLayout platform) => unit;
+
+        public string ConfigDirectory(PlatformLayout platform) => postgres.ConfigDirectory
+            ?? DebianCluster.OfUnit(unit)?.ConfigDirectory
+            ?? postgres.DataDirectory
+            ?? platform.PostgresDataDirectory(postgres.Version);
+
+        public T Choose<T>(T cluster, T singleServer) => singleServer;
+    }
+}
