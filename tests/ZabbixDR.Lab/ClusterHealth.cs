@@ -26,6 +26,7 @@ internal sealed class ClusterHealth(TwoSiteLab lab)
     {
         var off = lab.Plan.Hosts.Where(host => !lab.Machine(host.Name).IsRunning).Select(host => host.Name).ToList();
         if (off.Count > 0) return $"{string.Join(", ", off)} off";
+        if (lab.Plan.Generation.IsSingle) return await MissingOfSingleServerAsync(cancellation);
         if (await MissingOfEtcdAsync(cancellation) is { } missing) return missing;
         var members = await MembersAsync(cancellation);
         if (await LeaderAsync(cancellation) is not { } leader) return $"Patroni has no leader: {Describe(members)}";
@@ -69,13 +70,16 @@ internal sealed class ClusterHealth(TwoSiteLab lab)
 
     /// <summary>
     /// The host whose Patroni runs as leader and whose PostgreSQL is not in recovery; either alone has
-    /// been seen to be wrong.
+    /// been seen to be wrong. A single server has no Patroni to ask.
     /// </summary>
     public async Task<string?> LeaderAsync(CancellationToken cancellation)
     {
         foreach (var host in lab.Plan.WithRole(LabPlan.PostgresRole))
         {
-            if (await PatroniAsync(host.Name, cancellation) is not { IsLeader: true, IsRunning: true }) continue;
+            var mayLead = lab.Plan.Generation.IsSingle
+                ? lab.IsRunning(host.Name)
+                : await PatroniAsync(host.Name, cancellation) is { IsLeader: true, IsRunning: true };
+            if (!mayLead) continue;
             var query = await lab.TryQueryAsync(host.Name, "postgres", "select pg_is_in_recovery()", cancellation);
             if (query.Output.Trim() == "f") return host.Name;
         }
@@ -190,6 +194,13 @@ internal sealed class ClusterHealth(TwoSiteLab lab)
                 && lag.ValueKind == JsonValueKind.Number && lag.GetInt64() > most)
             .Select(member => $"{member.GetProperty("name")} is behind the leader")
             .FirstOrDefault();
+    }
+
+    private async Task<string?> MissingOfSingleServerAsync(CancellationToken cancellation)
+    {
+        if (await LeaderAsync(cancellation) is not { } server) return "PostgreSQL takes no writes";
+        var nodes = await ZabbixNodesAsync(server, cancellation);
+        return nodes.Values.Contains("active") ? null : "Zabbix is not active";
     }
 
     private async Task<string?> MissingOfZabbixAsync(string leader, CancellationToken cancellation)

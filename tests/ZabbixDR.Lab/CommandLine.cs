@@ -16,7 +16,7 @@ internal static class CommandLine
     private static readonly Option<string> GenerationName = new Option<string>("--generation")
     {
         Description = "What the hosts run: a Debian release, the shape of Rocky Linux 9, the reference deployment, "
-            + "or a cluster with etcd on its database hosts.",
+            + "a cluster with etcd on its database hosts, or a single server.",
         DefaultValueFactory = _ => Generation.Default.Name,
     }.AcceptOnlyFromAmong([.. Generation.All.Select(generation => generation.Name)]);
 

@@ -44,7 +44,8 @@ internal sealed class LabFolder(LabPlan plan)
     public bool IsHardened => plan.Generation.IsReference;
 
     /// <summary>Variables for programs started on the host: etcdctl, patronictl and psql need no options.</summary>
-    public IEnumerable<KeyValuePair<string, string>> EnvironmentOf(LabHost host) => host.Roles.SelectMany(OfRole);
+    public IEnumerable<KeyValuePair<string, string>> EnvironmentOf(LabHost host) =>
+        host.Roles.SelectMany(OfRole).Distinct();
 
     private Dictionary<string, string> OfRole(string role) => role switch
     {

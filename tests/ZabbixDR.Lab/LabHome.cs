@@ -31,7 +31,7 @@ internal static class LabHome
     /// A root tree; its recipe's fingerprint is part of the path, so that a new recipe leaves running labs alone.
     /// </summary>
     public static string Tree(Generation generation) =>
-        Path.Combine(Root, "trees", generation.Name, TreeFingerprint(generation));
+        Path.Combine(Root, "trees", generation.OfTree.Name, TreeFingerprint(generation));
 
     /// <summary>A saved state, made on one tree from one version of the files in hosts/ and operator/.</summary>
     public static string Saved(LabPlan plan) =>
@@ -51,23 +51,29 @@ internal static class LabHome
                 + "  Set ZABBIXDR_LAB_HOME to a new folder: down --all removes it with all that it contains.");
     }
 
-    private static string TreeFingerprint(Generation generation) => Fingerprint(RootTree.Recipe(generation));
+    private static string TreeFingerprint(Generation generation) => Fingerprint(RootTree.Recipe(generation.OfTree));
 
     private static string SavedFingerprint(Generation generation) => Fingerprint(
     [
         TreeFingerprint(generation),
         ClusterSetup.Revision,
         $"{generation.Paths}",
-        .. DescriptionTexts("hosts", without: generation.IsColocated ? null : "hosts/colocated/"),
+        .. DescriptionTexts("hosts", without: [.. UnusedFolders(generation)]),
         .. DescriptionTexts("operator"),
     ]);
 
+    private static IEnumerable<string> UnusedFolders(Generation generation)
+    {
+        if (!generation.IsColocated) yield return "hosts/colocated/";
+        if (!generation.IsSingle) yield return "hosts/single/";
+    }
+
     /// <summary>Path and text of each file in a folder of the description, which may be missing.</summary>
-    public static IEnumerable<string> DescriptionTexts(string folder, string? without = null)
+    public static IEnumerable<string> DescriptionTexts(string folder, params string[] without)
     {
         if (!Directory.Exists(Description(folder))) return [];
         return Directory.EnumerateFiles(Description(folder), "*", SearchOption.AllDirectories)
-            .Where(file => without is null || !file.StartsWith(Description(without), StringComparison.Ordinal))
+            .Where(file => !without.Any(unused => file.StartsWith(Description(unused), StringComparison.Ordinal)))
             .Order(StringComparer.Ordinal)
             .SelectMany(file => new[] { Path.GetRelativePath(AppContext.BaseDirectory, file), File.ReadAllText(file) });
     }

@@ -35,7 +35,7 @@ internal static class Lifecycle
 
         await TearDownAsync(lab, cancellation);
         await File.WriteAllTextAsync(LabHome.OwnerFile(plan.Name), LabHome.Root, cancellation);
-        var tree = await RootTree.EnsureAsync(plan.Generation, phases, cancellation);
+        var tree = await RootTree.EnsureAsync(plan.Generation.OfTree, phases, cancellation);
         var saved = LabHome.Saved(plan);
         var state = new SavedState(lab, tree, saved, phases, cancellation);
         using (await LabLock.TakeAsync($"saved-{plan.Generation.Name}-{plan.Layout}", SavedStateLimit, cancellation))

@@ -15,9 +15,10 @@ internal static class StatusReport
         }
 
         var lab = TwoSiteLab.Open(name);
-        Console.WriteLine(
-            $"Lab {name}: {record.Generation}, etcd-3 at site {record.Etcd3Site}, {lab.Plan.Servers} PostgreSQL hosts, "
-                + $"topology {lab.TopologyFile}");
+        var shape = lab.Plan.Generation.IsSingle
+            ? "one host"
+            : $"etcd-3 at site {record.Etcd3Site}, {lab.Plan.Servers} PostgreSQL hosts";
+        Console.WriteLine($"Lab {name}: {record.Generation}, {shape}, topology {lab.TopologyFile}");
         var leader = await lab.Health.LeaderAsync(cancellation);
         var zabbix = leader is null
             ? new Dictionary<string, string>()
@@ -50,6 +51,8 @@ internal static class StatusReport
             {
                 LabPlan.EtcdRole =>
                     await lab.Health.IsEtcdHealthyAsync(host, cancellation) ? "etcd healthy" : "etcd not healthy",
+                LabPlan.PostgresRole when lab.Plan.Generation.IsSingle =>
+                    await lab.Health.LeaderAsync(cancellation) is null ? "takes no writes" : "primary",
                 LabPlan.PostgresRole =>
                     (await lab.Health.PatroniAsync(host.Name, cancellation))?.ToString() ?? "Patroni does not answer",
                 _ => zabbix.GetValueOrDefault(host.Name, "not seen by the database"),

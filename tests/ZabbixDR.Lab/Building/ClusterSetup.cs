@@ -6,8 +6,6 @@ internal sealed class ClusterSetup(TwoSiteLab lab, LabSecrets secrets, Phases ph
     /// <summary>Changes with this file's steps, so that a saved state made by older ones is not taken.</summary>
     public const string Revision = "3";
 
-    private const string ZabbixSql = "/usr/share/zabbix-server-pgsql/";
-
     private static readonly TimeSpan StepLimit = TimeSpan.FromMinutes(5);
 
     private readonly ReferenceSetup _reference = new(lab, cancellation);
@@ -105,30 +103,7 @@ internal sealed class ClusterSetup(TwoSiteLab lab, LabSecrets secrets, Phases ph
         await PgBackRestAsync("stanza-create");
     }
 
-    private async Task LoadZabbixAsync()
-    {
-        // pg_stat_statements would keep the statement, with the password, in a file that the tests search for secrets.
-        await lab.QueryAsync(
-            First,
-            "postgres",
-            "set pg_stat_statements.track_utility = off; "
-                + $"create role zabbix login password '{secrets.Shared["zabbixPassword"]}'",
-            cancellation);
-        await lab.QueryAsync(First, "postgres", "create database zabbix owner zabbix", cancellation);
-        var schema = lab.Plan.Generation.ZabbixSchema;
-        await lab.QueryAsync(
-            First, "zabbix", $"create schema if not exists {schema} authorization zabbix", cancellation);
-        await CheckedAsync(First,
-        [
-            "runuser", "-u", "postgres", "--", "sh", "-c",
-            $"zcat {ZabbixSql}schema.sql.gz {ZabbixSql}images.sql.gz {ZabbixSql}data.sql.gz | PGOPTIONS='-c "
-                + $"role=zabbix -c search_path={schema} -c synchronous_commit=off' "
-                + "psql -q -1 -v ON_ERROR_STOP=1 -d zabbix >/dev/null",
-        ]);
-
-        // The shortest that Zabbix takes: a test of its failover should not wait for a minute.
-        await lab.QueryAsync(First, "zabbix", "update config set ha_failover_delay = '10s'", cancellation);
-    }
+    private Task LoadZabbixAsync() => ZabbixDatabase.LoadAsync(lab, secrets, cancellation);
 
     private Task PgBackRestAsync(params string[] arguments) =>
         CheckedAsync(

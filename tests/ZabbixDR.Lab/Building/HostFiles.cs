@@ -20,9 +20,12 @@ internal sealed class HostFiles(LabPlan plan, string tree, LabSecrets secrets)
     public async Task WriteAsync(LabHost host, string upper, CancellationToken cancellation)
     {
         var values = ValuesFor(host);
-        string[] parts = ["common", .. host.Roles];
-        var folders = parts.Concat(
-            plan.Generation.Kinds.SelectMany(kind => parts.Append(host.Name).Select(part => $"{kind}/{part}")));
+
+        // The folders of the roles describe a cluster.
+        string[] parts = plan.Generation.IsSingle ? ["common"] : ["common", .. host.Roles];
+        var folders = parts
+            .Concat(plan.Generation.Kinds.SelectMany(kind => parts.Append(host.Name).Select(part => $"{kind}/{part}")))
+            .Concat(host.Roles.Where(_ => plan.Generation.IsSingle).Select(role => $"single/{role}"));
         foreach (var folder in folders.Select(name => LabHome.Description("hosts/" + name)).Where(Directory.Exists))
         {
             foreach (var file in Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories))

@@ -32,6 +32,7 @@ internal sealed class HostReplacement(TwoSiteLab lab, CancellationToken cancella
         }
 
         await lab.StartAsync(hosts, cancellation);
+        if (after.Generation.IsSingle) await new SingleServerSetup(lab, cancellation).InstallAsync();
         return new AddressChange(before, after);
     }
 

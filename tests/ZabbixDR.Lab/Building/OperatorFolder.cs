@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+
 namespace ZabbixDR.Lab;
 
 /// <summary>
@@ -23,13 +25,21 @@ internal static class OperatorFolder
     {
         Directory.CreateDirectory(
             folder.Operator, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        foreach (var empty in new[] { "etcd-snapshots", "zabbix-config" }) Directory.CreateDirectory(In(empty));
-
+        Directory.CreateDirectory(In("zabbix-config"));
         LabSecrets.WritePrivate(In("id_ed25519"), secrets.Shared["operatorKey"]);
+        LabSecrets.WritePrivate(In("pgbackrest-cipher-pass"), secrets.Shared["cipherPass"]);
+        await File.WriteAllLinesAsync(In("known_hosts"), KnownHosts(_ => null), cancellation);
+        if (plan.Generation.IsSingle)
+        {
+            LabSecrets.WritePrivate(In("configuration.key"), RandomNumberGenerator.GetHexString(64, lowercase: true));
+            await File.WriteAllTextAsync(In(TopologyName), SingleTopology(plan), cancellation);
+            return;
+        }
+
+        Directory.CreateDirectory(In("etcd-snapshots"));
         LabSecrets.WritePrivate(In("id_wrong"), secrets.Shared["wrongKey"]);
         LabSecrets.WritePrivate(In("etcd-root-password"), secrets.Shared["etcdRootPassword"]);
         LabSecrets.WritePrivate(In("patroni-rest-password"), secrets.Shared["restPassword"]);
-        LabSecrets.WritePrivate(In("pgbackrest-cipher-pass"), secrets.Shared["cipherPass"]);
         LabSecrets.WritePrivate(In("update.key"), Template.Fill(
             await File.ReadAllTextAsync(LabHome.Description("hosts/zabbix-server/etc/bind/update.key"), cancellation),
             secrets.Shared));
@@ -41,7 +51,6 @@ internal static class OperatorFolder
         LabSecrets.WritePair(
             In("etcd"), "root", new CertificatePair(secrets.Shared["rootCertificate"], secrets.Shared["rootKey"]));
 
-        await File.WriteAllLinesAsync(In("known_hosts"), KnownHosts(_ => null), cancellation);
         await File.WriteAllLinesAsync(
             In("known_hosts.changed"),
             KnownHosts(host => host.Name == ChangedHost ? otherHostKey.Public : null),
@@ -101,6 +110,15 @@ internal static class OperatorFolder
                 $"  {host.Name}:\n    site: {host.Site}\n    address: {plan.ConnectAddress(host)}\n"
                     + $"    roles: [{string.Join(", ", host.Roles)}]")),
             ["postgresVersion"] = $"{plan.Generation.PostgresVersion}",
+        });
+
+    private static string SingleTopology(LabPlan plan) => Template.Fill(
+        File.ReadAllText(LabHome.Description("hosts/single/" + TopologyName)),
+        new Dictionary<string, string>
+        {
+            ["address"] = plan.FirstServer.Address,
+            ["postgresVersion"] = $"{plan.Generation.PostgresVersion}",
+            ["unit"] = SingleServerSetup.UnitOf(plan.Generation),
         });
 
     private static string Sites(LabPlan plan) =>

@@ -19,7 +19,9 @@ internal sealed class SavedState(
         var secrets = await phases.RunAsync("keys, certificates, the hosts' files", DescribeAsync);
         await phases.RunAsync($"{lab.Hosts.Count} hosts boot", () => lab.StartAsync(lab.Hosts, cancellation));
         await new LoadBalancers(lab).StartAsync(tree, cancellation);
-        await new ClusterSetup(lab, secrets, phases, cancellation).RunAsync();
+        await (lab.Plan.Generation.IsSingle
+            ? new SingleServerSetup(lab, cancellation).RunAsync(secrets, phases)
+            : new ClusterSetup(lab, secrets, phases, cancellation).RunAsync());
         await phases.RunAsync("clean stop, state kept", async () =>
         {
             await StopAsync();
@@ -59,6 +61,16 @@ internal sealed class SavedState(
             await new LoadBalancers(lab).StartAsync(tree, cancellation);
         });
 
+        await (lab.Plan.Generation.IsSingle
+            ? phases.RunAsync("the host boots", () => lab.StartAsync(lab.Hosts, cancellation))
+            : BootClusterAsync());
+        await phases.RunAsync(
+            "everything healthy", () => lab.WaitHealthyAsync(cancellation: cancellation));
+        await File.WriteAllTextAsync(_folder.ResetMark, "", cancellation);
+    }
+
+    private async Task BootClusterAsync()
+    {
         // A Zabbix server that finds no leader waits ten seconds before it looks again: it is better started later.
         var zabbix = lab.Plan.WithRole(LabPlan.ZabbixRole).ToList();
         await phases.RunAsync(
@@ -69,9 +81,6 @@ internal sealed class SavedState(
             await phases.RunAsync("Patroni starts", new ColocatedSetup(lab, cancellation).ResumeAsync);
         await phases.RunAsync("PostgreSQL has a leader", () => lab.WaitForLeaderAsync(cancellation));
         await phases.RunAsync("hosts of Zabbix boot", () => lab.StartAsync(zabbix, cancellation));
-        await phases.RunAsync(
-            "everything healthy", () => lab.WaitHealthyAsync(cancellation: cancellation));
-        await File.WriteAllTextAsync(_folder.ResetMark, "", cancellation);
     }
 
     /// <summary>What is kept beside the hosts' layers.</summary>
@@ -106,7 +115,7 @@ internal sealed class SavedState(
         var (plan, generation) = (lab.Plan, lab.Plan.Generation);
         await StopAsync("zabbix-server", plan.WithRole(LabPlan.ZabbixRole));
         await StopAsync("patroni", plan.WithRole(LabPlan.PostgresRole).Skip(1));
-        await StopAsync("patroni", [plan.FirstServer]);
+        await StopAsync(generation.IsSingle ? SingleServerSetup.UnitOf(generation) : "patroni", [plan.FirstServer]);
 
         // There, the ResumeAsync of the generation's setup starts it.
         var isResumed = generation.IsReference || generation.IsColocated;

@@ -27,6 +27,8 @@ public sealed record Generation(string Name, int PostgresVersion, params string[
             Shapes = ["colocated"],
             Paths = HostPaths.OfColocated(17),
         },
+        new("single", 17) { SingleOn = "trixie" },
+        new("single-rocky9", 17) { SingleOn = "rocky9", Paths = HostPaths.OfRocky(17) },
     ];
 
     public static Generation Default => Find("trixie");
@@ -50,6 +52,12 @@ public sealed record Generation(string Name, int PostgresVersion, params string[
 
     public bool IsColocated => this == Colocated;
 
+    /// <summary>One host with Zabbix and a plain PostgreSQL, as the packages install them.</summary>
+    public bool IsSingle => SingleOn is not null;
+
+    /// <summary>The generation whose root tree its hosts stand on.</summary>
+    public Generation OfTree => SingleOn is null ? this : Find(SingleOn);
+
     /// <summary>The folders of generations/ that change its root tree, in their order.</summary>
     public IReadOnlyList<string> Shapes { get; init; } = [];
 
@@ -57,20 +65,23 @@ public sealed record Generation(string Name, int PostgresVersion, params string[
     public IReadOnlyList<string> Kinds => this switch
     {
         { IsColocated: true } => ["debian", Name],
+        { IsSingle: true } => [.. OfTree.Kinds],
         { Shapes: [] } => ["debian"],
         _ => [Name],
     };
 
-    public int PostgresPort => IsReference || IsColocated ? 5432 : 5433;
+    public int PostgresPort => IsReference || IsColocated || IsSingle ? 5432 : 5433;
 
     /// <summary>The schema of Zabbix's tables.</summary>
-    public string ZabbixSchema => IsReference || IsColocated ? "public" : "zbx";
+    public string ZabbixSchema => IsReference || IsColocated || IsSingle ? "public" : "zbx";
 
     /// <summary>The Debian release that its packages come from.</summary>
     public string Release { get; init; } = Name;
 
     /// <summary>Where things lie on its hosts.</summary>
     public HostPaths Paths { get; init; } = HostPaths.OfDebian(PostgresVersion);
+
+    private string? SingleOn { get; init; }
 
     public static Generation Find(string name) => All.FirstOrDefault(generation => generation.Name == name)
         ?? throw new LabException(

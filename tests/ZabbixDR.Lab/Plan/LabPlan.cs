@@ -30,7 +30,12 @@ public sealed partial record LabPlan
         if (servers is < FewestServers or > MostServers)
             throw new LabException($"a lab has {FewestServers} or {MostServers} PostgreSQL hosts, not {servers}");
         (Name, Generation, Etcd3Site, Addresses) = (name, generation, etcd3Site, moved ?? LabAddresses.Usual);
-        var hosts = generation.IsColocated ? ColocatedHosts(etcd3Site) : SeparateHosts(etcd3Site, servers);
+        var hosts = generation switch
+        {
+            { IsSingle: true } => [new LabHost("zabbix", "A", "10.77.1.21", PostgresRole, ZabbixRole)],
+            { IsColocated: true } => ColocatedHosts(etcd3Site),
+            _ => SeparateHosts(etcd3Site, servers),
+        };
         Hosts = [.. hosts.Select(Addresses.Place)];
     }
 
@@ -57,7 +62,8 @@ public sealed partial record LabPlan
     public LabHost FirstMember => WithRole(EtcdRole).First();
 
     /// <summary>What tells the labs of one generation apart, as part of a file's name.</summary>
-    public string Layout => $"etcd3{Etcd3Site}{(Servers == FewestServers ? "" : $"-pg{Servers}")}";
+    public string Layout =>
+        Generation.IsSingle ? "alone" : $"etcd3{Etcd3Site}{(Servers == FewestServers ? "" : $"-pg{Servers}")}";
 
     public IReadOnlyList<string> Sites => [.. Hosts.Select(host => host.Site).Distinct().Order()];
 
@@ -74,8 +80,12 @@ public sealed partial record LabPlan
         Sites.Contains(name) ? [.. Hosts.Where(host => host.Site == name)] : [Host(name)];
 
     /// <summary>The HANodeName of a Zabbix host.</summary>
-    public string HaNodeName(string host) =>
-        Generation.IsReference ? host.Replace("zbx-", "zabbix-node-", StringComparison.Ordinal) : host;
+    public string HaNodeName(string host) => Generation switch
+    {
+        { IsSingle: true } => "",
+        { IsReference: true } => host.Replace("zbx-", "zabbix-node-", StringComparison.Ordinal),
+        _ => host,
+    };
 
     /// <summary>What a host calls itself.</summary>
     public string HostName(string host) => Generation.IsReference ? HaNodeName(host) + ".lab.test" : host;

@@ -1,0 +1,33 @@
+namespace ZabbixDR.Lab;
+
+/// <summary>Installs Zabbix and a plain PostgreSQL on one host, with the packages' settings and no backup.</summary>
+internal sealed class SingleServerSetup(TwoSiteLab lab, CancellationToken cancellation)
+{
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(2);
+
+    private string Host => lab.Plan.FirstServer.Name;
+
+    /// <summary>The unit that runs PostgreSQL.</summary>
+    public static string UnitOf(Generation generation) => generation.OfTree.Shapes is []
+        ? $"postgresql@{generation.PostgresVersion}-main.service"
+        : $"postgresql-{generation.PostgresVersion}.service";
+
+    public async Task RunAsync(LabSecrets secrets, Phases phases)
+    {
+        await phases.RunAsync("what the packages do when they are installed", InstallAsync);
+        await phases.RunAsync("PostgreSQL, a folder for backups", () => RunScriptAsync("prepare.sh"));
+        await phases.RunAsync("Zabbix: database", () => ZabbixDatabase.LoadAsync(lab, secrets, cancellation));
+        await lab.ExecCheckedAsync(Host, "systemctl", "--quiet", "enable", "--now", "zabbix-server");
+        await phases.RunAsync("everything healthy", () => lab.WaitHealthyAsync(cancellation: cancellation));
+    }
+
+    /// <summary>The root tree serves clusters too, so it lacks the parts of the packages that those never use.</summary>
+    public Task InstallAsync() => RunScriptAsync($"install-{lab.Plan.Generation.OfTree.Kinds[0]}.sh");
+
+    private async Task RunScriptAsync(string name) => await lab.ExecCheckedAsync(
+        Host,
+        ["sh", "-s", $"{lab.Plan.Generation.PostgresVersion}"],
+        s_limit,
+        await File.ReadAllTextAsync(LabHome.Description("hosts/single/" + name), cancellation),
+        cancellation);
+}
