@@ -67,7 +67,8 @@ public sealed partial record LabPlan
 
     public IReadOnlyList<string> Sites => [.. Hosts.Select(host => host.Site).Distinct().Order()];
 
-    public LabPlan At(LabAddresses addresses) => new(Name, Generation, Etcd3Site, Servers, addresses);
+    public LabPlan At(LabAddresses addresses) =>
+        new(Name, Generation, Etcd3Site, Math.Max(Servers, FewestServers), addresses);
 
     public IEnumerable<LabHost> WithRole(string role) => Hosts.Where(host => host.Has(role));
 
