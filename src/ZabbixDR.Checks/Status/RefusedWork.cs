@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Waits;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -124,7 +125,7 @@ internal static class RefusedWork
         return Of(now, kind.Why) with
         {
             Cause = Quote(node),
-            Decision = kind.Remedy,
+            Decision = kind.RemedyIn(state.Topology.Layout()),
             Next = node.Service(NodeRole.ZabbixServer)!.IsStopped && LostZabbix.StartRefusal(state, node.Name) is null
                 ? NextCommand.Systemctl(state, node.Name, "start", NodeRole.ZabbixServer)
                 : NextCommand.AskAgain,

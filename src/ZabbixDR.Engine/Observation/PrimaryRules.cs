@@ -28,6 +28,7 @@ internal static class PrimaryRules
             return primary;
         }
 
+        RequireNoObjection(state.Writers);
         var unproven = state.Servers.Where(server => server.IsPrimaryByPatroni is true);
         throw unproven.Select(server => server.Postgres.Failure).OfType<DrException>().FirstOrDefault()
             ?? NoPrimary(state.Servers);
@@ -63,9 +64,19 @@ internal static class PrimaryRules
             throw failure;
         }
 
+        RequireNoObjection(state.Servers);
         return state.Writers.Count > 1
             ? throw SeveralServersWrite(state.Writers.Select(server => server.Name))
             : state.Primary;
+    }
+
+    private static void RequireNoObjection(IEnumerable<ServerReading> servers)
+    {
+        var objections = servers.Select(server => server.Instance.Unknown ?? server.Instance.Value?.Objection);
+        if (objections.OfType<DrException>().FirstOrDefault() is { } objection)
+        {
+            throw objection;
+        }
     }
 
     /// <error>Split brain: more than one server accepts writes, so the recovery does not start.</error>
@@ -84,7 +95,8 @@ internal static class PrimaryRules
             server => new[] { server.Patroni.Failure, server.Postgres.Failure }.OfType<DrException>().Distinct(),
             (server, failure) => (server.Name, failure)));
         var unknown = servers.Select(server => server.Postgres.Unknown).OfType<DrException>().FirstOrDefault();
-        var remedy = $"{failures.Remedies} Get-DrScenario tells whether a failover is in progress, and what to do.";
+        var question = servers.Count > 1 ? "whether a failover is in progress" : "why";
+        var remedy = $"{failures.Remedies} Get-DrScenario tells {question}, and what to do.";
         return DrException.Of(
             unknown?.Kind ?? DrErrorKind.Precondition,
             null,

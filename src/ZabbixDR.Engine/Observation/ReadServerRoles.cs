@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Observation.SingleServer;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Rest;
 using ZabbixDR.Engine.Postgres;
@@ -47,6 +48,9 @@ internal static class ReadServerRoles
         DeploymentSession deployment, INode node, StateParts parts, CancellationToken cancellation)
     {
         var patroni = ReadPatroniAsync(deployment, node, parts, cancellation);
+        var instance = ServerInstance.Reader(deployment, node) is { } read
+            ? DrException.TryAsync(() => read(cancellation))
+            : null;
         var postgres = await ServerState.ReadAsync(deployment.Postgres, node, cancellation).ConfigureAwait(false);
         if (parts.HasFlag(StateParts.ServerProcesses) && postgres is { Unknown: null, IsStopped: true })
         {
@@ -55,7 +59,11 @@ internal static class ReadServerRoles
             postgres = await ServerState.ReadAsync(deployment.Postgres, node, data, cancellation).ConfigureAwait(false);
         }
 
-        return new ServerReading(node.Definition, await patroni.ConfigureAwait(false), default) { Postgres = postgres };
+        return new ServerReading(node.Definition, await patroni.ConfigureAwait(false), default)
+        {
+            Postgres = postgres,
+            Instance = instance is null ? default : await instance.ConfigureAwait(false),
+        };
     }
 
     private static async Task<PatroniView> ReadPatroniAsync(

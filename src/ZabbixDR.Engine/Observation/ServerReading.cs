@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Sudo;
+using ZabbixDR.Engine.Observation.SingleServer;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Postgres;
@@ -40,7 +41,12 @@ internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, F
     /// <summary>Whether its role is unknown although its host may be on: it is late, or refuses the question.</summary>
     public bool MayWriteUnseen => IsWriter is null && Postgres.Unknown is { MayBeOff: false };
 
-    public bool IsProvenPrimary => AcceptsWrites is true && IsPrimaryByPatroni is true;
+    /// <summary>Whether it accepts writes, and its Patroni or its <see cref="Instance"/> confirms it.</summary>
+    public bool IsProvenPrimary =>
+        AcceptsWrites is true && (IsPrimaryByPatroni is true || Instance.Value is { Objection: null });
+
+    /// <summary>Whether a single server is the one of the topology. A member of a cluster has no such fact.</summary>
+    public Fact<ServerInstance> Instance { get; init; }
 
     public Fact<DatabaseSoftware> Software { get; init; }
 
@@ -82,6 +88,7 @@ internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, F
         var own = topology is { Patroni: not null, Postgres.MonitorUser: null }
             ? deadline.AskAsync(name, "Reading patroni.yml", stop => MemberSettings.ReadAsync(topology, node, stop))
             : Task.FromResult<Fact<MemberSettings>>(default);
+        var instance = ReadInstanceAsync(deployment, node, deadline);
         var zabbix = await ReadZabbixAsync(deployment.Postgres, node, deadline).ConfigureAwait(false);
         var view = await patroni.ConfigureAwait(false);
         return new ServerReading(node.Definition, view, await facts.ConfigureAwait(false))
@@ -93,6 +100,7 @@ internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, F
             Listeners = await listeners.ConfigureAwait(false),
             PoolerCommits = await pooler.ConfigureAwait(false),
             Settings = await own.ConfigureAwait(false),
+            Instance = await instance.ConfigureAwait(false),
         };
     }
 
@@ -100,16 +108,24 @@ internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, F
     public static async Task<ServerReading> ReadRoleAsync(DeploymentSession deployment, INode node, Deadline deadline)
     {
         var patroni = ReadPatroniAsync(deployment, node, deadline);
+        var instance = ReadInstanceAsync(deployment, node, deadline);
         var (postgres, failure) = await deadline
             .AskAsync(node.Name, "Asking PostgreSQL", stop => ServerState.ReadAsync(deployment.Postgres, node, stop))
             .ConfigureAwait(false);
         return new ServerReading(node.Definition, await patroni.ConfigureAwait(false), default)
         {
             Postgres = postgres ?? ServerState.Of(failure!),
+            Instance = await instance.ConfigureAwait(false),
         };
     }
 
     public override string ToString() => Name;
+
+    private static Task<Fact<ServerInstance>> ReadInstanceAsync(
+        DeploymentSession deployment, INode node, Deadline deadline) =>
+        ServerInstance.Reader(deployment, node) is { } read
+            ? deadline.AskAsync(node.Name, "Comparing PostgreSQL with the topology", read)
+            : Task.FromResult<Fact<ServerInstance>>(default);
 
     private static async Task<PatroniView> ReadPatroniAsync(DeploymentSession deployment, INode node, Deadline deadline)
     {

@@ -40,7 +40,7 @@ internal static class PostgresErrors
     /// <error>Nothing listens at PostgreSQL's socket.</error>
     public static DrException PostgresNotRunning(INode node, string socket, Exception cause) => DrException.Of(
         DrErrorKind.Unreachable, node.Name, $"Connecting to PostgreSQL at {socket}", "nothing listens at that socket",
-        "Check that PostgreSQL runs there (its state in Get-PatroniCluster). "
+        "Check that PostgreSQL runs there (its state in Get-DrStatus). "
             + "Check postgres.socketDirectory and postgres.port in the topology file.",
         cause);
 
@@ -59,7 +59,7 @@ internal static class PostgresErrors
     /// <error>PostgreSQL ended the connection, as at a stop, restart or demotion.</error>
     private static DrException PostgresEndedConnection(INode node, string tried, Exception cause) => DrException.Of(
         DrErrorKind.Unreachable, node.Name, tried, Answer(cause),
-        "The server was stopped, restarted or demoted in the meantime. Check Get-PatroniCluster and try again.", cause);
+        "The server was stopped, restarted or demoted in the meantime. Check Get-DrStatus and try again.", cause);
 
     /// <error>PostgreSQL refused the login.</error>
     private static DrException PostgresLoginRefused(INode node, string tried, Exception cause) => DrException.Of(

@@ -72,9 +72,12 @@ internal sealed class JobPrograms(DeploymentSession deployment)
         var repositories = RepositoryHost.ReachedBy(deployment.Topology, node.Definition)
             .OrderBy(repository => repository.Host is null).ToList();
         var lines = new List<string> { job == DrScheduledJob.Verify ? "no_recovery" : "hold_lock" };
+
+        // No other node takes the backup of a single server. If it is down, the job must fail instead of standing back.
+        var takesTurns = deployment.Layout.Choose(cluster: true, singleServer: false);
         foreach (var repository in repositories)
         {
-            if (repository.Host is null && !lines.Contains(PrimaryOnly))
+            if (takesTurns && repository.Host is null && !lines.Contains(PrimaryOnly))
             {
                 lines.Add(PrimaryOnly);
             }

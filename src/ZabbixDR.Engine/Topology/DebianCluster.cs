@@ -10,6 +10,9 @@ public sealed partial record DebianCluster(string Version, string Name)
     /// <summary>The directory of postgresql.conf, pg_hba.conf and start.conf.</summary>
     public string ConfigDirectory => $"/etc/postgresql/{Version}/{Name}";
 
+    /// <summary>The file to which pg_ctlcluster sends the server's output, which never reaches the journal.</summary>
+    public string LogFile => $"/var/log/postgresql/postgresql-{Version}-{Name}.log";
+
     /// <summary>The instance of a unit such as postgresql@17-main.service; null for any other unit.</summary>
     public static DebianCluster? OfUnit(string unit) => InstanceUnit().Match(unit) is { Success: true } match
         ? new(match.Groups["version"].Value, match.Groups["name"].Value)

@@ -33,7 +33,7 @@ public static class TopologyText
         PgBackRestText.Write(text, topology.PgBackRest);
         WriteZabbix(text, topology.Zabbix, hasSites ? null : topology.Sites[0].Frontend);
         WriteConfiguration(text, topology.Configuration);
-        WriteSchedule(text, topology.Schedule);
+        WriteSchedule(text, [.. topology.Schedule.Where(time => hasSites || time.Job != DrScheduledJob.EtcdSnapshot)]);
         ReadinessSection.Write(text, topology.Readiness);
         WriteApproval(text, topology.Approval);
         WriteHooks(text, topology.Hooks);

@@ -4,7 +4,7 @@ namespace ZabbixDR;
 [TypeData(SerializationDepth = 3)]
 public sealed partial record PgWalArchiving
 {
-    /// <summary>The name of the Patroni cluster.</summary>
+    /// <summary>The name of the Patroni cluster, or of a single server's node.</summary>
     public required string Scope { get; init; }
 
     /// <summary>The stanza that receives the WAL.</summary>
@@ -13,7 +13,7 @@ public sealed partial record PgWalArchiving
     /// <summary>The primary at the end of the command.</summary>
     public required string Leader { get; init; }
 
-    /// <summary>The changes to Patroni's dynamic configuration; empty if it was correct already.</summary>
+    /// <summary>The changes to Patroni's dynamic configuration, or those of ALTER SYSTEM; empty for none.</summary>
     public IReadOnlyList<string> Changes { get => field.Listed(); init; } = [];
 
     /// <summary>The nodes on which PostgreSQL was restarted.</summary>

@@ -28,7 +28,7 @@ public sealed class ZabbixLoginAdviceTests
             + $"connection to server at \"{host}\" (10.0.0.1), port {port} failed: session is read-only");
 
         Assert.Equal(restarts, ScenarioOf(error).Next == "ssh pg-siteA.example sudo systemctl restart pgbouncer");
-        Assert.Contains("restart pgbouncer", ZabbixServerLog.RemedyFor(error, new()), StringComparison.Ordinal);
+        Assert.Contains("restart pgbouncer", ZabbixServerLog.OtherRemedyFor(error, new()), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -36,8 +36,8 @@ public sealed class ZabbixLoginAdviceTests
     {
         var error = ErrorOf($"{Failed}FATAL:  password authentication failed");
 
-        Assert.Contains("copy rolpassword", ZabbixServerLog.RemedyFor(error, new()), StringComparison.Ordinal);
-        Assert.DoesNotContain("PgBouncer", ZabbixServerLog.RemedyFor(error, null), StringComparison.Ordinal);
+        Assert.Contains("copy rolpassword", ZabbixServerLog.OtherRemedyFor(error, new()), StringComparison.Ordinal);
+        Assert.DoesNotContain("PgBouncer", ZabbixServerLog.OtherRemedyFor(error, null), StringComparison.Ordinal);
     }
 
     private static ServiceError ErrorOf(string record) => ZabbixServerLog.ErrorIn($" 7:20260314:020000.123 {record}")!;

@@ -130,11 +130,11 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
 
     private static string Show(string key, string value) => $"{key}: {ShownValue.Of(key, value)}";
 
-    /// <error>patroni.yml, ALTER SYSTEM or an archive_library overrides Patroni's archiving settings.</error>
+    /// <error>patroni.yml, ALTER SYSTEM or an archive_library overrides the archiving settings.</error>
     private static DrException ArchivingOverridden(string node, string finding, string remedy) => DrException.Of(
         DrErrorKind.Precondition,
         node,
-        "Looking for settings that override Patroni's dynamic configuration",
+        "Looking for settings that override the archiving settings",
         finding,
         $"{remedy} Then run the command again.");
 }

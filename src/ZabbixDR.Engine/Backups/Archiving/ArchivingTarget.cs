@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Globalization;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes;
 
@@ -47,6 +48,34 @@ internal sealed partial record ArchivingTarget(string Stanza, TimeSpan? Timeout)
             ? ArchiveCommand.For(
                 PushArguments().Replace(WithoutPath(plain), "").Trim(), Stanza, Repositories)
             : plain;
+    }
+
+    // A placeholder such as /bin/true is not told the name of the segment, so it archives nothing.
+    public bool IsOtherArchiver(string command) => command.Contains('%', StringComparison.Ordinal) && !IsPush(command);
+
+    /// <summary>The settings that are missing or wrong, with their right values.</summary>
+    public IEnumerable<(string Name, JsonNode Value)> Corrections(Func<string, string?> current)
+    {
+        if (current("wal_level")?.ToLowerInvariant() is not (null or "replica" or "logical" or "hot_standby"))
+        {
+            yield return ("wal_level", "replica");
+        }
+
+        if (!IsOn(current("archive_mode")))
+        {
+            yield return ("archive_mode", "on");
+        }
+
+        var push = current("archive_command");
+        if (push != PushInsteadOf(push))
+        {
+            yield return ("archive_command", PushInsteadOf(push));
+        }
+
+        if (!IsTimeout(Seconds(current("archive_timeout"))))
+        {
+            yield return ("archive_timeout", (int)(Timeout ?? DefaultTimeout).TotalSeconds);
+        }
     }
 
     public bool IsGet(string? command) =>

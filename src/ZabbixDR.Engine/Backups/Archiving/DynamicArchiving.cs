@@ -26,7 +26,7 @@ internal static class DynamicArchiving
         foreach (var section in RoleSections.Prepend(RecoverySettings.Parameters))
         {
             string? Current(string name) => Text(configuration, "postgresql", section, name);
-            foreach (var (name, value) in Corrections(Current, target))
+            foreach (var (name, value) in target.Corrections(Current))
             {
                 if (section == RecoverySettings.Parameters || Current(name) is not null)
                 {
@@ -64,33 +64,7 @@ internal static class DynamicArchiving
     public static bool ReplacesOtherArchiver(JsonObject configuration, ArchivingTarget target) => RoleSections
         .Prepend(RecoverySettings.Parameters)
         .Select(section => Text(configuration, "postgresql", section, "archive_command") ?? "")
-        // A placeholder such as /bin/true is not told the name of the segment, so it archives nothing.
-        .Any(command => command.Contains('%', StringComparison.Ordinal) && !target.IsPush(command));
-
-    private static IEnumerable<(string Name, JsonNode Value)> Corrections(
-        Func<string, string?> current, ArchivingTarget target)
-    {
-        if (current("wal_level")?.ToLowerInvariant() is not (null or "replica" or "logical" or "hot_standby"))
-        {
-            yield return ("wal_level", "replica");
-        }
-
-        if (!ArchivingTarget.IsOn(current("archive_mode")))
-        {
-            yield return ("archive_mode", "on");
-        }
-
-        var push = current("archive_command");
-        if (push != target.PushInsteadOf(push))
-        {
-            yield return ("archive_command", target.PushInsteadOf(push));
-        }
-
-        if (!target.IsTimeout(ArchivingTarget.Seconds(current("archive_timeout"))))
-        {
-            yield return ("archive_timeout", (int)(target.Timeout ?? ArchivingTarget.DefaultTimeout).TotalSeconds);
-        }
-    }
+        .Any(target.IsOtherArchiver);
 
     private static void AddReplicaMethod(
         JsonObject postgresql, JsonObject configuration, ArchivingTarget target, IReadOnlyList<PatroniOnNode?> nodes)

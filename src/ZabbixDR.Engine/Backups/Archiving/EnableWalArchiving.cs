@@ -4,7 +4,6 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.PgBackRest;
-using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Backups.Archiving;
 
@@ -12,15 +11,12 @@ namespace ZabbixDR.Engine.Backups.Archiving;
 /// Turns WAL archiving on in a Patroni cluster: it sets the dynamic configuration, restarts PostgreSQL where that is
 /// needed and wanted, and verifies that a segment arrives in every repository.
 /// </summary>
-public sealed class EnableWalArchiving
+public sealed class EnableWalArchiving : IWalArchiving
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
     // Patroni names a restarted standby as synchronous in one of its next loops.
     private static readonly TimeSpan s_settling = TimeSpan.FromMinutes(1);
-
-    // For one segment of 16 MiB. After a failure, PostgreSQL tries again every minute.
-    private static readonly TimeSpan s_arrival = TimeSpan.FromMinutes(2);
 
     private static readonly string[] s_settings =
         ["archive_mode", "archive_command", "archive_timeout", "restore_command"];
@@ -48,16 +44,16 @@ public sealed class EnableWalArchiving
         _pending = pending;
     }
 
-    /// <summary>The Patroni cluster.</summary>
+    /// <inheritdoc/>
     public string Scope => _deployment.Patroni.Settings.Scope;
 
-    /// <summary>Faults in patroni.yml that do not prevent archiving, each with its remedy.</summary>
+    /// <inheritdoc/>
     public IReadOnlyList<string> Warnings { get; private init; } = [];
 
-    /// <inheritdoc cref="DynamicArchiving.ReplacesOtherArchiver"/>
+    /// <inheritdoc/>
     public bool ReplacesOtherArchiver { get; private init; }
 
-    /// <summary>Whether there is nothing to change, and no requested restart is pending.</summary>
+    /// <inheritdoc/>
     public bool IsDone => _configuration.Changes.Count == 0 && !(_request.Restart && _pending.Count > 0);
 
     private IReadOnlyList<PgWalArchivingNode> Nodes { get; init; } = [];
@@ -73,16 +69,10 @@ public sealed class EnableWalArchiving
     public static async Task<EnableWalArchiving> PrepareAsync(
         DeploymentSession deployment, ArchivingRequest request, CancellationToken cancellation)
     {
-        var target = new ArchivingTarget(deployment.PgBackRest.Stanza, request.ArchiveTimeout)
-        {
-            Postgres = deployment.Topology.Postgres,
-            Repositories = [.. deployment.Topology.PgBackRest!.Repositories.Select(one => one.Number)],
-        };
+        var target = WalArchiving.TargetOf(deployment, request);
         var nodes = await ReadNodesAsync(deployment, new(target), cancellation).ConfigureAwait(false);
         var leader = (await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false)).Node;
-        await RequireStanzaAsync(deployment, leader, request.TimeLimit, cancellation).ConfigureAwait(false);
-        ArchivingOverrides.RequireNoLibrary(
-            await deployment.Postgres.GetArchiverAsync(leader, cancellation).ConfigureAwait(false));
+        await WalArchiving.RequireReadyAsync(deployment, leader, request, cancellation).ConfigureAwait(false);
 
         // First, because it makes each Patroni read the DCS: see ConfigurePatroni.PrepareAsync.
         var pending = await PendingAsync(deployment, cancellation).ConfigureAwait(false);
@@ -102,7 +92,7 @@ public sealed class EnableWalArchiving
         };
     }
 
-    /// <summary>The planned changes for the user, one line each, without secrets.</summary>
+    /// <inheritdoc/>
     public string Describe()
     {
         var pending = _pending.Count == 0 ? "" : $"; already pending: {string.Join(", ", _pending)}";
@@ -119,25 +109,14 @@ public sealed class EnableWalArchiving
         return string.Join('\n', lines);
     }
 
-    /// <summary>The result if there is nothing to change. It verifies that PostgreSQL has the settings.</summary>
-    /// <exception cref="DrException"><c>ArchivingNotInEffect</c>.</exception>
+    /// <inheritdoc/>
     public async Task<PgWalArchiving> ReportAsync(CancellationToken cancellation)
     {
         var pending = await WaitForSettingsAsync(cancellation).ConfigureAwait(false);
         return await ResultAsync(_leader, [], [], pending, cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>
-    /// Changes the configuration, does the restarts, and verifies that a segment arrives in every repository. After a
-    /// failure, the next run continues from there.
-    /// </summary>
-    /// <param name="permit">The user's consent.</param>
-    /// <param name="progress">Receives the progress.</param>
-    /// <param name="cancellation">Ends it between two steps. Completed changes stay.</param>
-    /// <exception cref="DrException">
-    /// Those of <see cref="ConfigurePatroni"/>, <see cref="RestartPatroniMember"/>, <see cref="SwitchPatroniOver"/> and
-    /// <see cref="PgBackRestErrors.From"/>; <c>ArchivingNotInEffect</c>.
-    /// </exception>
+    /// <inheritdoc/>
     public async Task<PgWalArchiving> RunAsync(
         ChangePermit permit, IProgress<OperationProgress> progress, CancellationToken cancellation)
     {
@@ -160,7 +139,7 @@ public sealed class EnableWalArchiving
         if (!pending.Contains(leader.Name))
         {
             progress.Report(new OperationProgress("Waiting for a WAL segment in every repository"));
-            await CheckAsync(leader, permit, cancellation).ConfigureAwait(false);
+            await WalArchiving.CheckAsync(_deployment, leader, permit, cancellation).ConfigureAwait(false);
         }
 
         return await ResultAsync(leader, _configuration.Changes, restarted, pending, cancellation)
@@ -226,18 +205,6 @@ public sealed class EnableWalArchiving
             : throw ArchivingUnprepared(failures);
     }
 
-    // Without a stanza every push fails, and WAL accumulates on the primary.
-    private static async Task RequireStanzaAsync(
-        DeploymentSession deployment, INode leader, TimeSpan timeLimit, CancellationToken cancellation)
-    {
-        var content = await deployment.PgBackRest.AtMost(timeLimit).ReadAsync(leader, null, cancellation)
-            .ConfigureAwait(false);
-        if (content.Failures is [var failure, ..])
-        {
-            throw RepositoryUnready(failure);
-        }
-    }
-
     private static async Task<IReadOnlyList<string>> PendingAsync(
         DeploymentSession deployment, CancellationToken cancellation)
     {
@@ -251,7 +218,7 @@ public sealed class EnableWalArchiving
         var limit = (2 * _configuration.Found.LoopWait) + TimeSpan.FromSeconds(20);
         var last = await Poll.UpTo(s_pause).For(limit).UntilAsync(ReadAsync, read => read.Wrong is null, cancellation)
             .ConfigureAwait(false);
-        return last.Wrong is var (node, finding) ? throw ArchivingNotInEffect(node, finding, limit) : last.Pending;
+        return last.Wrong is var (node, finding) ? throw NotInEffect(node, finding, limit) : last.Pending;
 
         async Task<(IReadOnlyList<string> Pending, (string Node, string Finding)? Wrong)> ReadAsync()
         {
@@ -328,13 +295,6 @@ public sealed class EnableWalArchiving
         return switchover ?? throw failure!;
     }
 
-    private async Task CheckAsync(INode leader, ChangePermit permit, CancellationToken cancellation)
-    {
-        var changing = await _deployment.Nodes.ChangingAsync(leader, permit, cancellation).ConfigureAwait(false);
-        var node = await SharedNode.OfAsync(changing, cancellation, permit.Command).ConfigureAwait(false);
-        await _deployment.PgBackRest.WorkOn(node).CheckAsync(s_arrival, cancellation).ConfigureAwait(false);
-    }
-
     private async Task<PgWalArchiving> ResultAsync(
         INode leader,
         IReadOnlyList<string> changes,
@@ -365,17 +325,6 @@ public sealed class EnableWalArchiving
         };
     }
 
-    /// <error>The repository does not accept WAL yet, so archiving was not turned on.</error>
-    private static DrException RepositoryUnready(DrException failure) => DrException.Of(
-        DrErrorKind.Precondition,
-        failure.Node,
-        "Checking whether the repository accepts WAL",
-        $"{failure.Message} Nothing was changed",
-        "Create the repository and its stanza first (Initialize-PgBackRestStanza). "
-        + "With archiving on and no stanza, WAL accumulates on the primary.",
-        failure)
-        .Advising(RepairCmdlets.InitializeStanza);
-
     /// <error>A node does not answer or overrides the settings, so archiving was not turned on.</error>
     private static DrException ArchivingUnprepared(List<DrException> failures) => DrException.Of(
         DrErrorKind.Precondition,
@@ -384,12 +333,10 @@ public sealed class EnableWalArchiving
         string.Join("; ", failures.Select(failure => failure.Message.TrimEnd('.'))),
         "Nothing was changed on any node. Correct this, then run the command again.");
 
-    /// <error>An archiving setting did not take effect, and no restart is pending.</error>
-    private static DrException ArchivingNotInEffect(string node, string finding, TimeSpan limit) => DrException.Of(
-        DrErrorKind.Timeout,
-        node,
-        "Waiting for the archiving settings",
-        $"{finding} after {limit.TotalSeconds:0} s, and Patroni reports no pending restart",
-        "If patroni.yml was edited there, run patronictl reload. Otherwise the setting does not come from Patroni: "
-        + "look up its source in pg_settings.sourcefile, and read Patroni's log.");
+    private static DrException NotInEffect(string node, string finding, TimeSpan limit) =>
+        WalArchiving.ArchivingNotInEffect(
+            node,
+            $"{finding} after {limit.TotalSeconds:0} s, and Patroni reports no pending restart",
+            "If patroni.yml was edited there, run patronictl reload. Otherwise the setting does not come from Patroni: "
+            + "look up its source in pg_settings.sourcefile, and read Patroni's log.");
 }

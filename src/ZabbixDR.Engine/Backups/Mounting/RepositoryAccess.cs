@@ -69,8 +69,9 @@ internal sealed class RepositoryAccess(DeploymentSession deployment, INode node,
             _ when owner == own => $"Run chmod u+rwx {file}, and check whether the export is read-only.",
             null => $"Make sure that no other host uses the repository as uid {owner}. Then {chown}.",
             _ => $"Do not change the owner of the repository: that shuts the other node out. Give {User} the uid "
-                + $"{common} on {node.Name}: stop Patroni, move a user that has this uid to a free one, run usermod -u "
-                + $"{common} {User}, and find / -xdev -uid {own} -exec chown -h {User} {{}} + for each local disk.",
+                + $"{common} on {node.Name}: stop the service that runs PostgreSQL, move a user that has this uid to "
+                + $"a free one, run usermod -u {common} {User}, and "
+                + $"find / -xdev -uid {own} -exec chown -h {User} {{}} + for each local disk.",
         };
         return DrException.Of(
             DrErrorKind.Permission,

@@ -64,6 +64,12 @@ internal sealed class PatroniOnNode
     public static async Task<PatroniOnNode?> ReadAsync(
         DrTopology topology, INode node, CancellationToken cancellation)
     {
+        // The host of a single server may have the sample file of a Patroni that is installed and not used.
+        if (topology.Layout().Choose(cluster: false, singleServer: true))
+        {
+            return null;
+        }
+
         var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false));
         var unit = await PatroniUnit.ReadAsync(node, paths.PatroniUnit, cancellation).ConfigureAwait(false);
         return await ReadAsync(node, unit, paths.PatroniConfigFile, cancellation).ConfigureAwait(false);

@@ -51,7 +51,7 @@ internal static class ReadLeftovers
             Silent = silent,
             Failures = failures,
             Topology = deployment.Topology,
-            PatroniUnit = paths.PatroniUnit,
+            PatroniUnit = paths.DatabaseUnit,
         };
 
         async Task<(DrLock Lock, UnitBlock?[] Blocks)> ReadAsync(INode node, CancellationToken stop)

@@ -55,7 +55,7 @@ internal sealed record RunLeftovers
 
     /// <summary>The start for a caller that reads only the servers. The units are named alike everywhere.</summary>
     public static RunLeftovers Unread(DrTopology topology) =>
-        new() { Topology = topology, PatroniUnit = new NodePaths(topology, PlatformLayout.Debian).PatroniUnit };
+        new() { Topology = topology, PatroniUnit = new NodePaths(topology, PlatformLayout.Debian).DatabaseUnit };
 
     public RunHistory? Find(string? run) => Runs.FirstOrDefault(history => history.Plan.Id == run);
 

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Runs.Waits;
 
@@ -15,7 +16,7 @@ namespace ZabbixDR.Engine.Runs.Waits;
 internal sealed record RefusalKind(string Why, string Words, string Remedy, bool IsReplicated = false)
 {
     private const string Settings = @"In psql, \drds shows the settings of roles and databases, and "
-        + "Get-PatroniConfiguration those of the cluster. Only new connections get a changed one of a role.";
+        + "pg_settings those of the server. Only new connections get a changed one of a role.";
 
     // Class 54.
     public static RefusalKind Wraparound { get; } = new(
@@ -31,7 +32,11 @@ internal sealed record RefusalKind(string Why, string Words, string Remedy, bool
             + "|(missing|unexpected) chunk |corrupt|is not a btree|overlaps with invalid duplicate|failed to re-find"
             + "|from before relfrozenxid",
         "Check the storage. A damaged index needs only REINDEX. If a standby can read the table, run "
-            + "Invoke-PatroniSwitchover, and rebuild this server. Otherwise run Restore-PgPointInTime -Latest.");
+            + "Invoke-PatroniSwitchover, and rebuild this server. Otherwise run Restore-PgPointInTime -Latest.")
+    {
+        OfSingleServer = "Check the storage. A damaged index needs only REINDEX. Otherwise run "
+            + "Restore-PgPointInTime -Latest.",
+    };
 
     /// <summary>Any other error, or one in another language.</summary>
     public static RefusalKind Other { get; } = new(
@@ -50,11 +55,15 @@ internal sealed record RefusalKind(string Why, string Words, string Remedy, bool
         new("its lock table is full",
             "out of shared memory",
             "End the transaction with the most rows in pg_locks. If the partitions need that many, raise the setting "
-                + "in the hint with Set-PatroniConfiguration, and run Restart-PatroniMember."),
+                + "in the hint with Set-PatroniConfiguration, and run Restart-PatroniMember.")
+        {
+            OfSingleServer = "End the transaction with the most rows in pg_locks. If the partitions need that many, "
+                + "raise the setting in the hint with ALTER SYSTEM, and restart PostgreSQL.",
+        },
         new("it is out of memory, processes or open files",
             "out of memory|Cannot allocate memory|could not fork|Too many open files",
-            "End what uses them up on the database host, or raise the limit of Patroni's unit. For memory, lower "
-                + "work_mem."),
+            "End what uses them up on the database host, or raise the limit of the unit that runs PostgreSQL. For "
+                + "memory, lower work_mem."),
         new("a connection limit is reached",
             "too many connections for (role|database)",
             "Raise it with ALTER ROLE or ALTER DATABASE … CONNECTION LIMIT; -1 is no limit. Each process of a Zabbix "
@@ -75,7 +84,10 @@ internal sealed record RefusalKind(string Why, string Words, string Remedy, bool
         new("it cannot use its files",
             "could not .*: (Input/output error|Read-only file system|Permission denied|Operation not permitted)",
             "Check the storage, and the owner and the mode of that file. If that takes long, run "
-                + "Invoke-PatroniSwitchover."),
+                + "Invoke-PatroniSwitchover.")
+        {
+            OfSingleServer = "Check the storage, and the owner and the mode of that file.",
+        },
         Damage,
 
         // Classes 28, 55 and 42.
@@ -132,4 +144,9 @@ internal sealed record RefusalKind(string Why, string Words, string Remedy, bool
 
     /// <summary>The kind of a message; null if it is not in the list.</summary>
     public static RefusalKind? Of(string message) => Array.Find(s_all, kind => Regex.IsMatch(message, kind.Words));
+
+    /// <summary>The remedy for a single server, where <see cref="Remedy"/> needs a cluster.</summary>
+    private string? OfSingleServer { get; init; }
+
+    public string RemedyIn(IServerLayout layout) => layout.Choose(Remedy, OfSingleServer ?? Remedy);
 }

@@ -72,7 +72,9 @@ internal sealed partial record ServiceLog(string Unit)
             .ConfigureAwait(false);
         return log with
         {
-            File = patroni?.Text("log", "dir") is { } folder ? $"{folder}/patroni.log" : null,
+            File = patroni?.Text("log", "dir") is { } folder
+                ? $"{folder}/patroni.log"
+                : DebianCluster.OfUnit(log.Unit)?.LogFile,
             Owner = postgres.User,
             DataDirectory = paths.PostgresDataDirectory!,
         };

@@ -89,7 +89,7 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
             .ReadErrorAsync(node, s_recent, isRestarting: true, cancellation).ConfigureAwait(false);
         if (role == NodeRole.ZabbixServer && error is not null)
         {
-            var remedy = ZabbixServerLog.RemedyFor(error, deployment.Topology.Pooler);
+            var remedy = ZabbixServerLog.RemedyFor(error, deployment.Topology);
             error = error with { Line = $"{error.Line}. {remedy}" };
         }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Runs.Waits;
 
@@ -7,7 +8,7 @@ namespace ZabbixDR.Engine.Runs.Waits;
 internal static partial class ZabbixServerLog
 {
     public const string ReadOnlyRemedy = "If it lasts, make DBHost lead to the primary. Before Zabbix 8.0, a list of "
-        + "hosts needs PGTARGETSESSIONATTRS=read-write in the server's unit. A load balancer must ask Patroni's "
+        + "hosts needs PGTARGETSESSIONATTRS=read-write in the server's unit. A load balancer must ask each server's "
         + "/primary, and default_transaction_read_only must be off.";
 
     public const string SchemaNewerRemedy = "The database's schema is newer than Zabbix's packages. Install the "
@@ -69,10 +70,16 @@ internal static partial class ZabbixServerLog
             found.Groups["host"].Value, int.Parse(found.Groups["port"].Value, CultureInfo.InvariantCulture)));
 
     /// <summary>What to do about an error after a recovery.</summary>
-    public static string RemedyFor(ServiceError error, PoolerSettings? pooler) => error switch
+    public static string RemedyFor(ServiceError error, DrTopology topology) => error.Refusal switch
     {
-        { Refusal: { } refusal } when refusal.Line == error.Line => refusal.Kind.Remedy,
-        { Refusal: { } refusal } => $"Before that: {refusal.Line}. {refusal.Kind.Remedy}",
+        null => OtherRemedyFor(error, topology.Pooler),
+        var refusal when refusal.Line == error.Line => refusal.Kind.RemedyIn(topology.Layout()),
+        var refusal => $"Before that: {refusal.Line}. {refusal.Kind.RemedyIn(topology.Layout())}",
+    };
+
+    /// <summary>The same for an error that is no refusal of a statement.</summary>
+    internal static string OtherRemedyFor(ServiceError error, PoolerSettings? pooler) => error switch
+    {
         { Kind: FaultKind.SchemaNewer } => SchemaNewerRemedy,
         { Kind: FaultKind.LoginRefused } when pooler is null => OtherPassword,
         { Kind: FaultKind.LoginRefused } =>

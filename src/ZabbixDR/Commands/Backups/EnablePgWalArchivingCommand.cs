@@ -6,7 +6,7 @@ using ZabbixDR.Pipeline.Parameters;
 namespace ZabbixDR.Commands.Backups;
 
 /// <summary>
-/// Turns on WAL archiving to pgBackRest in a Patroni cluster and verifies that a WAL segment arrives.
+/// Turns on WAL archiving to pgBackRest and verifies that a WAL segment arrives.
 /// </summary>
 /// <remarks>
 /// <para>Use it after Initialize-PgBackRestStanza. It compares the current settings with what the stanza in the
@@ -23,6 +23,9 @@ namespace ZabbixDR.Commands.Backups;
 /// <para>Archiving that patroni.yml already sets up for this stanza is accepted. A warning names a bootstrap or replica
 /// method there that should be corrected, and a list of replica methods without pgbackrest. The command never edits
 /// that file.</para>
+/// <para>On a single server, it sets archive_mode, archive_command, archive_timeout and wal_level with ALTER SYSTEM. If
+/// the data has no checksums, it also turns wal_log_hints on, so that an undo need not restore Zabbix's history.
+/// -Restart first verifies that PostgreSQL can read its configuration, and then restarts its unit.</para>
 /// <para>If it fails later, run the command again: it continues from there.</para>
 /// <para>archive_mode takes effect only after a restart of PostgreSQL. Without -Restart, a warning names the nodes that
 /// need one. With -Restart, Patroni restarts them one at a time, replicas first, and the command waits for each. The
@@ -75,7 +78,7 @@ public sealed class EnablePgWalArchivingCommand : DeploymentCmdlet
     protected override async Task EndAsync(CancellationToken cancellation)
     {
         var request = new ArchivingRequest(Restart || Switchover, Switchover, ArchiveTimeout, Timeout);
-        var archiving = await EnableWalArchiving.PrepareAsync(Deployment, request, cancellation);
+        var archiving = await WalArchiving.PrepareAsync(Deployment, request, cancellation);
         archiving.Warnings.ToList().ForEach(WriteWarning);
         if (archiving.IsDone)
         {

@@ -83,5 +83,5 @@ internal sealed record CommitTestMessage : RunStep
         null,
         What,
         $"none of {string.Join(", ", Servers)} takes writes",
-        "Patroni may be about to change the leader. Check with Get-PatroniCluster.");
+        "The primary may be about to stop or to change. Check with Get-DrStatus.");
 }

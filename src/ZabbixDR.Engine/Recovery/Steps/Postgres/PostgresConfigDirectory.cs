@@ -1,9 +1,11 @@
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Patroni.Config;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 
-/// <summary>The folder in which Patroni keeps postgresql.conf, if that is not the data directory.</summary>
+/// <summary>The folder of postgresql.conf: a single server's, or Patroni's config_dir.</summary>
 internal static class PostgresConfigDirectory
 {
     /// <summary>
@@ -14,6 +16,7 @@ internal static class PostgresConfigDirectory
     {
         var patroni = await DrException.UnlessAbsentAsync(() => PatroniOnNode.ReadAsync(topology, node, cancellation))
             .ConfigureAwait(false);
-        return patroni?.Text("postgresql", "config_dir");
+        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
+        return patroni?.Text("postgresql", "config_dir") ?? topology.Layout().ConfigDirectory(platform);
     }
 }

@@ -10,7 +10,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 /// <summary>A server of the cluster to recover: its state, and the paths that the run uses there.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Unit">Patroni's unit.</param>
+/// <param name="Unit">The unit that runs PostgreSQL.</param>
 /// <param name="DataDirectory">The data directory.</param>
 /// <param name="BinDirectory">The directory of PostgreSQL's programs.</param>
 /// <param name="State">The state of PostgreSQL.</param>
@@ -109,7 +109,7 @@ internal sealed record ServerToRecover(
         var real = await FollowAsync(node, data, user, cancellation).ConfigureAwait(false);
         var config = await PostgresConfigDirectory.FindAsync(deployment.Topology, node, cancellation)
             .ConfigureAwait(false);
-        return new ServerToRecover(node, paths.PatroniUnit, real, bin, state, run) { ConfigDirectory = config };
+        return new ServerToRecover(node, paths.DatabaseUnit, real, bin, state, run) { ConfigDirectory = config };
     }
 
     /// <summary>The path of a data directory without links.</summary>

@@ -1,0 +1,49 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Topology;
+
+namespace ZabbixDR.Engine.Runs.Prerequisites;
+
+/// <summary>
+/// A single server can read its configuration. It keeps running with a file that was edited wrongly, and then does not
+/// come up after its next stop.
+/// </summary>
+internal sealed record ServerStartNeeded(string Node) : Prerequisite(Node)
+{
+    private const int Refused = 3;
+
+    private const string HbaErrors =
+        "SELECT format('line %s of pg_hba.conf: %s', line_number, error) FROM pg_hba_file_rules WHERE error <> ''";
+
+    private static readonly string s_script = NodeScript.Read("check-start.sh");
+
+    public override async Task TryAsync(DeploymentSession deployment, CancellationToken cancellation)
+    {
+        var (node, postgres) = (deployment.Nodes.Get(Node!), deployment.Topology.Postgres!);
+        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
+        var paths = new NodePaths(deployment.Topology, platform);
+        var query = Psql.ForReading(Psql.OnCluster(postgres, HbaErrors).Arguments);
+        string[] arguments = [paths.PostgresBinDirectory!, paths.PostgresConfigDirectory!, Psql.Program, .. query];
+        var check = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", .. arguments])
+        {
+            User = postgres.User,
+            Title = "a script that lets PostgreSQL read its configuration",
+            AcceptedExitCodes = [0, Refused],
+        };
+        if (await node.RunAsync(check, cancellation).ConfigureAwait(false) is { ExitCode: Refused } refusal)
+        {
+            throw ServerCannotStart(string.Join("; ", refusal.Lines.Where(line => line.Length > 0)));
+        }
+    }
+
+    /// <error>PostgreSQL would not come up after its stop, because of an error in its configuration.</error>
+    private DrException ServerCannotStart(string finding) => DrException.Of(
+        DrErrorKind.Precondition,
+        Node,
+        "Checking that PostgreSQL can start",
+        finding,
+        "Correct the file, and run the command again. Nothing was changed.");
+}
