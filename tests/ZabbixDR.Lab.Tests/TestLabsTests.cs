@@ -19,6 +19,19 @@ public sealed class TestLabsTests
         Assert.Equal([3, 0, 1, 3], others.Select(options => options.Labs.Length));
     }
 
+    [Fact]
+    public void The_tests_of_a_single_server_have_their_own_lab_in_each_whole_run()
+    {
+        var regular = s_all with { Size = TestSize.Regular };
+        var own = (regular with { Generation = Generation.Find("single-rocky9") }).ForItsGeneration();
+
+        Assert.Equal(("test5", "test5", null), (regular.SingleLab, s_all.SingleLab, own.SingleLab));
+        Assert.Equal((TestSize.Regular, "Generation=single"), (own.Size, own.Filter));
+        Assert.True(ExtendedPile.Takes(own.Generation, "single"));
+        Assert.False(ExtendedPile.Takes(own.Generation, null));
+        Assert.False(ExtendedPile.Takes(Generation.Default, "single"));
+    }
+
     [Theory]
     [InlineData("colocated", "colocated", true)]
     [InlineData("colocated", null, false)]

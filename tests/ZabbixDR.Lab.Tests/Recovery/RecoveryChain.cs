@@ -20,7 +20,13 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
 
     private protected ConfirmedRows Rows { get; private set; } = null!;
 
-    private string TopologyFile => Path.Combine(_folder, "zabbixdr.yaml");
+    protected string TopologyFile => Path.Combine(_folder, "zabbixdr.yaml");
+
+    /// <summary>The command that writes <see cref="TopologyFile"/> from the first server.</summary>
+    protected string Discovery =>
+        $"New-DrTopology {TopologyFile} -FromNode {Lab.Plan.ConnectAddress(Lab.Plan.FirstServer)} -User zabbixdr "
+        + $"-IdentityFile {Lab.OperatorFolder}/id_ed25519 -KnownHostsFile {Lab.OperatorFolder}/known_hosts "
+        + $"-SecretDirectory {_folder}";
 
     public async Task InitializeAsync()
     {
@@ -47,11 +53,7 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
     /// <param name="addition">What the operator appends to the discovered topology file.</param>
     protected async Task<DrTopology> AdoptAsync(string addition = "")
     {
-        var (file, keys) = (TopologyFile, Lab.OperatorFolder);
-        var found = Assert.Single(Run(
-            $"New-DrTopology {file} -FromNode {Lab.Plan.ConnectAddress(Lab.Plan.FirstServer)} -User zabbixdr "
-                + $"-IdentityFile {keys}/id_ed25519 -KnownHostsFile {keys}/known_hosts -SecretDirectory {_folder}")
-            .As<DrTopology>());
+        var found = Assert.Single(Run(Discovery).As<DrTopology>());
         Supply(found.Etcd!.Password, "etcd-root-password");
         Supply(found.Patroni!.RestPassword, "patroni-rest-password");
         Supply(found.PgBackRest!.CipherPass, "pgbackrest-cipher-pass");
@@ -69,7 +71,7 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
         {
             if (place is not null)
             {
-                File.Copy(Path.Combine(keys, secret), place.Name);
+                File.Copy(Path.Combine(Lab.OperatorFolder, secret), place.Name);
             }
         }
     }

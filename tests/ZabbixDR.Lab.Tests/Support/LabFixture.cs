@@ -12,6 +12,7 @@ public sealed class LabFixture : IDisposable
         Lab = TwoSiteLab.Open(Environment.GetEnvironmentVariable("ZABBIXDR_LAB") ?? "default");
         Session = ModuleSession.Open(
             Environment.GetEnvironmentVariable("ZABBIXDR_ETCD_CERTIFICATE") is { Length: > 0 }
+                && !Lab.Plan.Generation.IsSingle
                 ? TopologyWith(WithRootCertificate)
                 : Lab.TopologyFile);
     }

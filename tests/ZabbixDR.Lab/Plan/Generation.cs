@@ -39,6 +39,9 @@ public sealed record Generation(string Name, int PostgresVersion, params string[
     /// <summary>Three hosts that each run PostgreSQL, etcd, PgBouncer, HAProxy and keepalived; asynchronous.</summary>
     public static Generation Colocated => Find("colocated");
 
+    /// <summary>One host with Debian's packages of Zabbix and PostgreSQL.</summary>
+    public static Generation SingleServer => Find("single");
+
     /// <summary>The default one, with an NFS server, a kernel that has an NFS client, and SELinux.</summary>
     internal static Generation WithNfs { get; } = new(
         "nfs", 17, "nfs-ganesha", "nfs-ganesha-vfs", "nfs-common", "kmod", "user-mode-linux",
@@ -54,6 +57,9 @@ public sealed record Generation(string Name, int PostgresVersion, params string[
 
     /// <summary>One host with Zabbix and a plain PostgreSQL, as the packages install them.</summary>
     public bool IsSingle => SingleOn is not null;
+
+    /// <summary>Whether only tests with its trait run on it. The others name hosts that it lacks.</summary>
+    public bool HasOwnTests => IsColocated || IsSingle;
 
     /// <summary>The generation whose root tree its hosts stand on.</summary>
     public Generation OfTree => SingleOn is null ? this : Find(SingleOn);

@@ -34,11 +34,16 @@ internal sealed class ExtendedPile(IEnumerable<(string Suite, TestMethod Method)
 
     /// <summary>Whether a kind of lab can run tests with a value of the trait Generation.</summary>
     /// <param name="lab">Null for the suites that need no lab.</param>
-    /// <param name="trait">Null for tests without the trait. They name hosts that a colocated lab lacks.</param>
+    /// <param name="trait">Null for tests without the trait. They name hosts that some labs lack.</param>
     public static bool Takes(Generation? lab, string? trait) =>
-        trait is null ? lab is not { IsColocated: true } : lab is not null && TraitOf(lab) == trait;
+        trait is null ? lab is not { HasOwnTests: true } : lab is not null && TraitOf(lab) == trait;
 
-    public static string TraitOf(Generation lab) => lab.IsReference || lab.IsColocated ? lab.Name : "plain";
+    public static string TraitOf(Generation lab) => lab switch
+    {
+        { IsSingle: true } => Generation.SingleServer.Name,
+        { IsReference: true } or { IsColocated: true } => lab.Name,
+        _ => "plain",
+    };
 
     public bool HasWorkFor(Generation lab)
     {
@@ -55,7 +60,7 @@ internal sealed class ExtendedPile(IEnumerable<(string Suite, TestMethod Method)
         {
             var fitting = _classes.FindAll(one => Takes(lab, one.Generation));
             if (fitting is not [var first, ..]) return [];
-            if (first.Minutes == 0 && lab is not { IsColocated: true }) _shortBegun.TrySetResult();
+            if (first.Minutes == 0 && lab is not { HasOwnTests: true }) _shortBegun.TrySetResult();
             var size = first.Minutes > 0 ? 1 : Math.Clamp(_classes.Count / ShareOfPile, 1, LargestBatch);
             var batch = fitting.Where(one => one.Suite == first.Suite).Take(size).ToList();
             _classes.RemoveAll(batch.Contains);

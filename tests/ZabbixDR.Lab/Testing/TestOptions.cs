@@ -68,11 +68,14 @@ internal sealed record TestOptions(
     /// <summary>The name of the lab for the extended classes that mostly wait; null if the others take them.</summary>
     public string? WaitingLab => ColocatedLab is null ? null : LabName + "4";
 
-    /// <summary>The other lab tests name hosts that a colocated lab lacks. Its own ones are all extended.</summary>
-    public TestOptions ForItsGeneration() => Generation is not { IsColocated: true } || UnitOnly ? this : this with
+    /// <summary>The name of the lab for the tests of a single server, beside the others; else null.</summary>
+    public string? SingleLab => this is { UnitOnly: false, Generation: null, Filter: null } ? LabName + "5" : null;
+
+    /// <summary>The other lab tests name hosts that these labs lack. Those for colocated are all extended.</summary>
+    public TestOptions ForItsGeneration() => Generation is not { HasOwnTests: true } || UnitOnly ? this : this with
     {
-        Size = Size == TestSize.Regular ? TestSize.Extended : Size,
-        Filter = Filter ?? $"{TestMethod.GenerationTrait}={Generation.Name}",
+        Size = Size == TestSize.Regular && Generation.IsColocated ? TestSize.Extended : Size,
+        Filter = Filter ?? $"{TestMethod.GenerationTrait}={ExtendedPile.TraitOf(Generation)}",
     };
 
     /// <summary>Leaves out the suites in which no test is selected, and the lab if no suite needs it.</summary>

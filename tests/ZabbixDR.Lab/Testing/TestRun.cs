@@ -6,7 +6,7 @@ namespace ZabbixDR.Lab;
 /// All test suites, one summary. The tests on the lab wait more than they compute, so three labs take them from one
 /// pile. Unless a generation is named, the second is the reference deployment. With the extended suite, the third is a
 /// colocated one for as long as those tests run, and then another default one. A fourth would starve the others,
-/// so it takes only the extended classes that mostly wait.
+/// so it takes only the extended classes that mostly wait. The tests of a single server have a lab of one host.
 /// The labs are taken down when everything passed, and stay up for a look when something failed.
 /// </summary>
 internal sealed class TestRun
@@ -47,7 +47,10 @@ internal sealed class TestRun
     private (string Name, Generation Generation)[] Labs => _options.Labs;
 
     private (string Name, Generation Generation)[] AllLabs =>
-        _options.ColocatedLab is { } third ? [.. Labs, (third, Generation.Colocated)] : Labs;
+    [
+        .. Labs, .. Lab(_options.ColocatedLab, Generation.Colocated),
+        .. Lab(_options.SingleLab, Generation.SingleServer),
+    ];
 
     private bool HasExtended => _options.Size != TestSize.Regular;
 
@@ -154,10 +157,11 @@ internal sealed class TestRun
         var pile = PileOf(_labSuites, [.. AllLabs.Select(lab => lab.Generation)], method => !IsForFourthLab(method));
         Task[] runs = [.. coming.Select(RunOnLabAsync), RunOnThirdLabAsync(pile)];
         var fourth = RunOnFourthLabAsync(after: Task.WhenAny(pile.ShortClassesBegun, Task.WhenAll(runs)));
+        var single = RunOnSingleLabAsync(labSuites, pile);
 
         // The extended unit tests would slow the labs down, so they begin when one lab has no more work.
         await Task.WhenAny(runs);
-        await Task.WhenAll([.. runs, fourth, RunExtendedUnitsAsync()]);
+        await Task.WhenAll([.. runs, fourth, single, RunExtendedUnitsAsync()]);
 
         async Task RunOnLabAsync(Task<TwoSiteLab?> up)
         {
@@ -177,7 +181,7 @@ internal sealed class TestRun
         await Prerequisites.EnsureEdgeAsync(_phases, _cancellation);
         await Prerequisites.EnsureBrowserAsync(_phases, _cancellation);
         await Prerequisites.EnsureOlderProgramsAsync(_phases, _cancellation);
-        if (!HasExtended || _options.Generation is { IsColocated: true }) return;
+        if (!HasExtended || _options.Generation is { HasOwnTests: true }) return;
         await Prerequisites.EnsureNfsAsync(_phases, _cancellation);
         await Prerequisites.EnsureXfsAsync(_phases, _cancellation);
         if (hasMicromamba) await UpgradePackages.EnsureAsync(_phases, _cancellation);
@@ -188,6 +192,16 @@ internal sealed class TestRun
         if (_options.ColocatedLab is not { } name) return;
         foreach (var kind in new[] { Generation.Colocated, Generation.Default }.Where(pile.HasWorkFor))
             if (await FreshLabAsync(name, kind, _cancellation) is { } lab) await RunExtendedAsync(pile, lab);
+    }
+
+    private async Task RunOnSingleLabAsync(List<XunitSuite> regular, ExtendedPile pile)
+    {
+        var kind = Generation.SingleServer;
+        var suites = regular.FindAll(suite => suite.Methods.Any(method => ExtendedPile.Takes(kind, method.Generation)));
+        if (_options.SingleLab is not { } name || (suites.Count == 0 && !pile.HasWorkFor(kind))) return;
+        if (await FreshLabAsync(name, kind, _cancellation) is not { } lab) return;
+        foreach (var suite in suites) await RunAsync(suite, lab);
+        await RunExtendedAsync(pile, lab);
     }
 
     // The regular suites and the long classes leave no processor time over. Even an idle lab takes some.
@@ -343,10 +357,12 @@ internal sealed class TestRun
     private static IEnumerable<string> OfLab(TwoSiteLab? lab) => lab?.Plan.Generation switch
     {
         null => [],
-        { IsColocated: true } own => [$"{GenerationTrait}={ExtendedPile.TraitOf(own)}"],
+        { HasOwnTests: true } own => [$"{GenerationTrait}={ExtendedPile.TraitOf(own)}"],
         var own => Generation.All.Select(ExtendedPile.TraitOf).Except([ExtendedPile.TraitOf(own)])
             .Select(other => $"{GenerationTrait}!={other}"),
     };
+
+    private static (string, Generation)[] Lab(string? name, Generation kind) => name is null ? [] : [(name, kind)];
 
     private static LabPlan PlanOf((string Name, Generation Generation) lab) => new(lab.Name, lab.Generation, "B");
 

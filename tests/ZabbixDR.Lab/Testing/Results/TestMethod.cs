@@ -9,7 +9,7 @@ namespace ZabbixDR.Lab;
 /// <param name="Generation">The only kind of lab that it runs on; null for any.</param>
 internal sealed record TestMethod(string Name, bool IsExtended = false, string? Generation = null)
 {
-    /// <summary>The trait of tests for only one kind of lab: reference, colocated, or the others (plain).</summary>
+    /// <summary>The trait of tests for only one kind of lab: reference, colocated, single, or plain.</summary>
     public const string GenerationTrait = "Generation";
 
     /// <summary>The value of the trait Category that marks the extended suite.</summary>
