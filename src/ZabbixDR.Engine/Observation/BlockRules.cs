@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Runs.Leftovers;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Observation;
 
@@ -24,7 +25,8 @@ internal sealed class BlockRules(DeploymentState state, IEnumerable<string> fenc
         { Data.Kind: LeftDataKind.HalfRebuilt } when block.Node != state.Primary?.Name => $"{block.Data}",
         { Role: NodeRole.Etcd } => OfEtcd(block),
         _ when state.Writers.Count > 1 => "more than one server accepts writes",
-        { Role: NodeRole.Postgres } => OfPatroni(block),
+        { Role: NodeRole.Postgres } => state.Topology.Layout().Choose<Func<UnitBlock, string?>>(
+            OfPatroni, OfSingleServer)(block),
         _ => state.Primary is null ? "there is no primary" : null,
     };
 
@@ -61,6 +63,15 @@ internal sealed class BlockRules(DeploymentState state, IEnumerable<string> fenc
         return state.Etcd.Members?.Any(one => one.Node == block.Node && one is { IsStarted: true, IsLearner: false })
             is true ? null : "it is not a voter of the cluster that has the quorum";
     }
+
+    // Nobody else can lead, so the server may start whenever its data is whole.
+    private string? OfSingleServer(UnitBlock block) => block switch
+    {
+        _ when state.Primary is not null => null,
+        { Data.Kind: > LeftDataKind.Moved } => $"{block.Data}",
+        _ when state.Leftovers.Servers.Any(one => one.Timeline == 0) => "it has no data that can be read",
+        _ => chosen is null && NewestData.Of(state)?.Doubt is { } doubt ? $"its data may lack commits: {doubt}" : null,
+    };
 
     private string? OfPatroni(UnitBlock block)
     {

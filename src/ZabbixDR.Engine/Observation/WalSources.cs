@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Runs.Leftovers;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Observation;
 
@@ -25,7 +26,13 @@ internal sealed record WalSources(IReadOnlyList<ServerData> Servers, Fact<WalEnd
         [.. found.Servers.Where(
             one => found.BlockOn(one.Name, NodeRole.Postgres)?.Data is not { Kind: > LeftDataKind.Moved })],
         found.Archive,
-        keys);
+        keys)
+    {
+        HasEtcd = found.Topology?.Layout().Choose(cluster: true, singleServer: false) ?? true,
+    };
+
+    /// <summary>False for a single server: its own WAL and the archive are all the sources that there are.</summary>
+    public bool HasEtcd { get; init; } = true;
 
     public bool HasData(ServerData server) => server is not { Status: null, Control: (null, null) }
         && (Keys?.SystemIdentifier is not { } own || (server.Database ?? own) == own);
@@ -53,7 +60,7 @@ internal sealed record WalSources(IReadOnlyList<ServerData> Servers, Fact<WalEnd
             .. Servers.Where(other => other.Name != server.Name).Select(other => OfServer(server, own, other)),
             Archive.Value is { } archived ? Compare(server, own, "the WAL archive", archived) : null,
             Archive.Unknown is null ? null : new(WalFindingKind.Unread, "the WAL archive cannot be read"),
-            OfEtcd(server, own),
+            HasEtcd ? OfEtcd(server, own) : null,
         ];
 
         // The position of a server that was not measured is only a lower bound, so a difference proves nothing.

@@ -198,6 +198,16 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
         };
     }
 
+    /// <summary>
+    /// The words that archive the file whose absolute path follows, for a server that is stopped. With pg1-path,
+    /// pgBackRest would read pg_control, which may be damaged. With a limit for the queue, it would drop the file.
+    /// </summary>
+    public IReadOnlyList<string> PushOffline() =>
+    [
+        Program, .. Config, $"--stanza={Stanza}", .. Quiet, "--no-archive-async", "--reset-pg1-path",
+        "--reset-archive-push-queue-max", "archive-push",
+    ];
+
     /// <summary>Switches a WAL segment and waits until it is in every repository.</summary>
     /// <remarks>
     /// pgBackRest waits for the segment as long as given here. The time limit allows one more minute for the steps

@@ -54,7 +54,7 @@ internal sealed class InterruptedRecovery(RunHistory history)
 
     public Overtaking? FindOvertaking(RunLeftovers found)
     {
-        if (Plan.First<WaitForPrimary>() is { } promotion && history.IsDone(promotion))
+        if (Plan.First<WaitForWrites>() is { } promotion && history.IsDone(promotion))
         {
             return null;
         }

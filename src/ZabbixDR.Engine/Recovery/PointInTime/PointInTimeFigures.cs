@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.SingleServer;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs.Fences;
@@ -126,5 +127,5 @@ internal sealed class PointInTimeFigures(PointInTimeRequest request, RunHistory 
         Plan.Steps.FirstOrDefault(step => step is WaitForReplica or WaitForZabbix) is WaitForReplica standby
         && Plan.First<WaitForZabbix>() is not null
             ? _times.EndOf(standby)
-            : _times.WritableAt(Plan.First<WaitForPrimary>());
+            : _times.EndOf(Plan.First<WaitForServer>()) ?? _times.WritableAt(Plan.First<WaitForPrimary>());
 }

@@ -1,7 +1,7 @@
 using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Files;
-using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.SingleServer;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Plans;
@@ -11,19 +11,26 @@ namespace ZabbixDR.Engine.Recovery.PointInTime;
 /// <summary>What the questions and the progress of a point-in-time recovery say.</summary>
 internal static class PointInTimeOutline
 {
-    public const string Rollback = "until Patroni starts on the recovered data";
+    /// <param name="service">The program that starts the data: Patroni or PostgreSQL.</param>
+    public static string Rollback(string service) => $"until {service} starts on the recovered data";
 
     public static PlanOutline Of(PointInTimeRequest request, DrPlan plan)
     {
         var asks = plan.Steps.Any(step => step.Asks);
         var start = asks ? "starts only when you confirm a second time, and lasts" : "from now";
-        var rollback = request.InPlace ? $"after the restore has begun only from a standby, and {Rollback}" : Rollback;
+        var isAlone = plan.First<WaitForServer>() is not null;
+        var rollback = (request.InPlace, isAlone) switch
+        {
+            (true, true) => "only until the restore begins: it overwrites the old data",
+            (true, false) => $"after the restore has begun only from a standby, and {Rollback("Patroni")}",
+            _ => Rollback(isAlone ? "PostgreSQL" : "Patroni"),
+        };
         return new PlanOutline(Keeps(request), $"{start} {Until(request)}", rollback)
         {
             Loses = asks ? $"{plan.Loses}; and what follows until the cutover" : null,
             Down = (plan.First<FenceUnit>(), ServiceIsUp(plan)),
             DowntimeAfterYes = $"from the cutover, without another question, {Until(request)}",
-            Phases = Phases(plan, asks),
+            Phases = Phases(plan, asks, isAlone ? "server" : "cluster"),
         };
     }
 
@@ -44,9 +51,9 @@ internal static class PointInTimeOutline
 
     /// <summary>The step after which the recovered data serves.</summary>
     public static DrPlanStep? ServiceIsUp(DrPlan plan) =>
-        plan.First<WaitForZabbix>() ?? plan.First<WaitForPrimary>();
+        plan.First<WaitForZabbix>() ?? plan.First<WaitForWrites>();
 
-    private static PlanPhase[] Phases(DrPlan plan, bool asks) =>
+    private static PlanPhase[] Phases(DrPlan plan, bool asks, string database) =>
     [
         PlanPhase.First("Verify the target"),
         PlanPhase.From<RestoreBackupSet>($"Restore the backup on {plan.First<RestoreBackupSet>()?.Node}"),
@@ -55,7 +62,7 @@ internal static class PointInTimeOutline
         PlanPhase.From<EndRecovery>("Prepare the data"),
         PlanPhase.From<FenceUnit>("Stop the service"),
         new("Start it on the recovered data", step => step is MoveDataAside or { PointOfNoReturn: true }),
-        PlanPhase.From<TakeFullBackup>("Back up, and verify the cluster"),
+        PlanPhase.From<TakeFullBackup>($"Back up, and verify the {database}"),
         PlanPhase.From<KeepHistory>("Carry the history over"),
     ];
 }

@@ -12,7 +12,7 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Recovery.PointInTime;
 
 /// <summary>
-/// Plans a point-in-time recovery of the PostgreSQL cluster. There are three procedures: <see cref="SideBySide"/>,
+/// Plans a point-in-time recovery of PostgreSQL. There are three procedures: <see cref="SideBySide"/>,
 /// <see cref="StopFirst"/> and <see cref="InPlace"/>.
 /// </summary>
 public static class PointInTimePlan
@@ -21,9 +21,6 @@ public static class PointInTimePlan
     internal const string SetObserved = "set";
 
     internal const StateParts Parts = StateParts.Etcd | StateParts.ServerProcesses;
-
-    private const string CheckConfiguration = "Patroni's dynamic configuration is as old as the backup, because "
-        + "neither etcd nor a server had it. Check it with patronictl show-config.";
 
     /// <summary>
     /// Reads the state of the deployment and makes the plan. Refuses a recovery that cannot succeed. Changes nothing.
@@ -36,7 +33,7 @@ public static class PointInTimePlan
     /// <c>PrimaryUnknown</c>, <c>SeveralServersWrite</c>, <c>ClusterPaused</c>, <c>NotAServer</c>,
     /// <c>ServerNotFenced</c>, <c>DataDirectoryUnfit</c>, <c>DataRoomMissing</c>, <c>EtcdHasNoHealthyMember</c>,
     /// <c>EtcdSplit</c>, <c>SectionMissing</c>, <c>LockHeld</c>,
-    /// <c>TopologyDiffers</c>, and the errors of nodes and servers that do not answer.
+    /// <c>StandbyAttached</c>, <c>TopologyDiffers</c>, and the errors of nodes and servers that do not answer.
     /// </exception>
     public static Task<DrPlan> MakeAsync(
         DeploymentSession deployment, PointInTimeRequest request, CancellationToken cancellation) =>
@@ -85,23 +82,24 @@ public static class PointInTimePlan
         DeploymentSession deployment, DeploymentState state, RecoveryFacts facts, PointInTimeRequest request)
     {
         var recovery = PointInTimeRecovery.Of(state, facts, request);
+        var phases = PointInTimePhases.Of(deployment, recovery);
         var along = request.Timeline is { } timeline ? $" on timeline {timeline}" : "";
         along += facts.Path.Gap is null ? "" : ", as far as the WAL is whole";
         return new PlanDraft($"Recover PostgreSQL to {request.Target}{along}", [.. Steps(deployment, recovery)])
         {
             Loses = request.KeepHistory && facts.Loss.Since is not null
                 ? $"except history and trends, {facts.Loss.Text}"
-                : facts.Loss.Text,
+                : phases.Loses(facts.Loss),
             Reverts = facts.Reverts,
-            ToDo = recovery.IsConfigurationLost ? [CheckConfiguration] : [],
-            Observed = [.. Observe(recovery)],
+            ToDo = [.. phases.ToDo],
+            Observed = [.. Observe(recovery), .. phases.Observed],
         };
     }
 
     /// <summary>All steps of the procedure that fits, in order.</summary>
     internal static IEnumerable<DrPlanStep> Steps(DeploymentSession deployment, PointInTimeRecovery recovery)
     {
-        var phases = new PointInTimePhases(deployment, recovery);
+        var phases = PointInTimePhases.Of(deployment, recovery);
         var steps = recovery switch
         {
             { Request.InPlace: true } => InPlace(phases),
@@ -161,7 +159,7 @@ public static class PointInTimePlan
     private static void RequireValid(DeploymentSession deployment, PointInTimeRequest request)
     {
         HistoryErrors.RequireFitting(request);
-        _ = (deployment.Patroni, deployment.Postgres, deployment.PgBackRest, deployment.Etcd);
+        _ = (deployment.Postgres, deployment.PgBackRest);
         if (request.Target.AsTime > Clock.Now)
         {
             throw PointInTimeErrors.TargetInFuture(request.Target);
@@ -172,7 +170,7 @@ public static class PointInTimePlan
 
     private static IEnumerable<DrObservation> Observe(PointInTimeRecovery recovery)
     {
-        var (set, target, configuration) = (recovery.Path.Set, recovery.Target, recovery.Configuration);
+        var (set, target) = (recovery.Path.Set, recovery.Target);
         var origin = $"repository {set.Repository}, of database {set.SystemIdentifier}, stopped at {set.LsnStop}";
         return
         [
@@ -182,7 +180,6 @@ public static class PointInTimePlan
             .. recovery.Off.Select(node => new DrObservation(node.Name, "fenced by the operator; left out")),
             .. recovery.Path.Gap is { Hole: { } hole } ? new DrObservation[] { new("WAL gap", hole) } : [],
             new("recovered on", $"{target.Node.Name}, {target.DataDirectory}"),
-            new("Patroni's configuration", $"{configuration.Source}, SHA-256 {configuration.Digest}"),
         ];
     }
 }

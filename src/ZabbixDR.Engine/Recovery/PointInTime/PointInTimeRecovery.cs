@@ -1,12 +1,12 @@
-using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
-using ZabbixDR.Engine.Patroni.Documents;
+using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime;
 
@@ -16,7 +16,7 @@ namespace ZabbixDR.Engine.Recovery.PointInTime;
 /// <param name="Servers">All servers that are not fenced.</param>
 /// <param name="Primary">The server that accepts writes; null if there is none.</param>
 /// <param name="Target">The server to recover.</param>
-/// <param name="EtcdMember">A voter of the deployment's etcd cluster.</param>
+/// <param name="EtcdMember">A voter of the deployment's etcd cluster; null for a single server.</param>
 /// <param name="Configuration">Patroni's dynamic configuration.</param>
 /// <param name="Zabbix">The nodes and units of the Zabbix servers.</param>
 internal sealed record PointInTimeRecovery(
@@ -25,7 +25,7 @@ internal sealed record PointInTimeRecovery(
     ServerToRecover[] Servers,
     ServerToRecover? Primary,
     ServerToRecover Target,
-    string EtcdMember,
+    string? EtcdMember,
     ConfigurationToKeep Configuration,
     IReadOnlyList<(INode Node, string Unit)> Zabbix)
 {
@@ -40,19 +40,12 @@ internal sealed record PointInTimeRecovery(
         Request.StopFirst || Request.InPlace || Primary is null || Request.Target.Kind == RecoveryTargetKind.Latest;
 
     /// <summary>The step that looks for members of Patroni that the recovery does not stop.</summary>
-    public VerifyNoOtherLeader NoOtherLeader { get; init; } =
-        VerifyNoOtherLeader.Plan([EtcdMember], Servers.Select(server => server.Node.Name));
+    public VerifyNoOtherLeader? NoOtherLeader { get; init; } = EtcdMember is null
+        ? null
+        : VerifyNoOtherLeader.Plan([EtcdMember], Servers.Select(server => server.Node.Name));
 
-    public bool IsConfigurationLost => Configuration == LastConfiguration.OfBackup;
-
-    /// <summary>Whether Zabbix can write only once a standby streams, or that is not known.</summary>
-    public bool CommitsNeedStandby => IsConfigurationLost
-        || PatroniWords.IsTrue(JsonNode.Parse(Configuration.Json)?["synchronous_mode_strict"]?.ToString());
-
-    /// <summary>Whether Patroni lets the primary commit alone before it stops a synchronous standby.</summary>
-    public bool ReleasesStandbys => !CommitsNeedStandby
-        && JsonNode.Parse(Configuration.Json)?["synchronous_mode"]?.ToString() is { } mode
-        && (PatroniWords.IsTrue(mode) || mode == "quorum");
+    /// <summary>What shows a standby of a single server. The operator has agreed to rebuild it.</summary>
+    public IReadOnlyList<string> ForeignStandbys { get; init; } = [];
 
     /// <summary>The disk space that the recovery must leave to the running service; null if it stops first.</summary>
     public FreeSpace? Leaves { get; init; }
@@ -71,9 +64,14 @@ internal sealed record PointInTimeRecovery(
         }
 
         // Without a server, only etcd knows the cluster's database. So its keys must have been read.
-        if (Array.TrueForAll(facts.Servers, server => server.Status is null))
+        if (member is not null && Array.TrueForAll(facts.Servers, server => server.Status is null))
         {
             state.RequireDatabaseInEtcd();
+        }
+
+        if (facts.ForeignStandbys.Count > 0 && !request.AcceptStandbyRebuild)
+        {
+            throw VerifyNoStandby.StandbyAttached(target, facts.ForeignStandbys, "Nothing was changed.");
         }
 
         state.With(state.Descriptions with { Set = facts.Path.Set }).Drift
@@ -92,7 +90,8 @@ internal sealed record PointInTimeRecovery(
         return recovery with
         {
             Off = facts.Off,
-            NoOtherLeader = VerifyNoOtherLeader.Plan(voters, state.Drift.Members.KnownNames) with
+            ForeignStandbys = facts.ForeignStandbys,
+            NoOtherLeader = member is null ? null : VerifyNoOtherLeader.Plan(voters, state.Drift.Members.KnownNames) with
             {
                 Timeline = state.Keys?.Timeline ?? 0,
                 Recovered = target,
@@ -107,7 +106,28 @@ internal sealed record PointInTimeRecovery(
     /// <c>EtcdSplit</c>, <c>ServerNotFenced</c>, <c>SeveralServersWrite</c>, <c>NotAServer</c>, <c>PrimaryUnknown</c>,
     /// <c>EtcdHasNoHealthyMember</c>.
     /// </exception>
-    public static (string? Primary, string Target, string EtcdMember) ChooseNodes(
+    public static (string? Primary, string Target, string? EtcdMember) ChooseNodes(
+        DeploymentState state, IReadOnlyList<INode> off, PointInTimeRequest request) =>
+        state.Topology.Layout().Choose<Func<(string?, string, string?)>>(
+            () => ChooseInCluster(state, off, request), () => ChooseSingleServer(state, request))();
+
+    private static (string? Primary, string Target, string? EtcdMember) ChooseSingleServer(
+        DeploymentState state, PointInTimeRequest request)
+    {
+        var server = state.Servers[0];
+        if (server.Postgres.Unknown is { IsAway: true } failure)
+        {
+            throw failure.With("If the host is lost, Get-DrScenario tells how to rebuild it.");
+        }
+
+        var primary = state.RequireAtMostOnePrimary()?.Name;
+        RequireAgreements(state, server.Name, hasPrimary: primary is not null);
+        return (request.Node ?? server.Name) == server.Name
+            ? (primary, server.Name, null)
+            : throw PointInTimeErrors.NotAServer(request.Node!);
+    }
+
+    private static (string? Primary, string Target, string? EtcdMember) ChooseInCluster(
         DeploymentState state, IReadOnlyList<INode> off, PointInTimeRequest request)
     {
         state.RequireOneEtcdCluster("Planning the point-in-time recovery");

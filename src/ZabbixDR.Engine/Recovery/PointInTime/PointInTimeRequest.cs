@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.PointInTime.Examination;
@@ -53,6 +54,10 @@ public sealed record PointInTimeRequest(
     /// <summary>Whether the recovery may end at a missing or damaged WAL segment before its target.</summary>
     public bool StopAtWalGap { get; init; }
 
+    /// <summary>Whether the user will rebuild the standby of a single server by hand.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AcceptStandbyRebuild { get; init; }
+
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         PointInTimePlan.MakeAsync(deployment, this, run, cancellation);
@@ -85,8 +90,8 @@ public sealed record PointInTimeRequest(
 
         if (Fenced is { Count: > 0 })
         {
-            yield return $"{string.Join(", ", Fenced)} was left out. When a host is back, follow Get-DrScenario. "
-                + "Patroni rewinds the old data of a database host.";
+            var rewind = plan.First<WaitForPrimary>() is null ? "" : " Patroni rewinds the old data of a database host.";
+            yield return $"{string.Join(", ", Fenced)} was left out. When a host is back, follow Get-DrScenario.{rewind}";
         }
     }
 
@@ -168,5 +173,6 @@ public sealed record PointInTimeRequest(
         .With(nameof(LeaveZabbixStopped), LeaveZabbixStopped)
         .With(nameof(KeepHistory), KeepHistory)
         .With("ExcludeItem", ExcludedItems)
-        .With(nameof(StopAtWalGap), StopAtWalGap);
+        .With(nameof(StopAtWalGap), StopAtWalGap)
+        .With(nameof(AcceptStandbyRebuild), AcceptStandbyRebuild);
 }

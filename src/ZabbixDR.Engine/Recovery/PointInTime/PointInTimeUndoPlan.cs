@@ -10,6 +10,7 @@ using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.SingleServer;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Journals;
@@ -146,7 +147,7 @@ internal static class PointInTimeUndoPlan
         IEnumerable<DrPlanStep?> steps =
         [
             .. first.Select(Unfence),
-            waits ? WaitForPrimary.Plan(primaryNode, "its old data", 0, NothingToUndo) : null,
+            waits ? WaitForWrites.For(deployment, primaryNode, "its old data", 0, NothingToUndo) : null,
             .. patronis.Except(first).Concat(zabbix).Select(Unfence),
             zabbix.Count == 0 ? null : WaitForZabbix.Plan(),
             .. replicas.Select(fence => WaitForReplica.Plan(deployment.Nodes.Get(fence.Node!), primaryNode, 0)),
@@ -174,12 +175,14 @@ internal static class PointInTimeUndoPlan
         var old = undone.IsDropped(move)
             ? OldData.InPlace
             : await FindOldDataAsync(target, move, cancellation).ConfigureAwait(false);
-        if (old == OldData.Gone || !Begun(undone).Exists(fence => IsPatroni(undone, fence)))
+
+        // Patroni starts the old data as a standby, which looks for the newest timeline in the archive.
+        var startsAsStandby = undone.Plan.First<WaitForServer>() is null;
+        if (old == OldData.Gone || !startsAsStandby || !Begun(undone).Exists(fence => IsPatroni(undone, fence)))
         {
             return new UndoFacts(old, 0, []);
         }
 
-        // The old data starts as a standby, which looks for the newest timeline in the archive.
         var leader = UndoLeader.Choose(undone, found, keys)?.Name;
         var control = found.Servers.FirstOrDefault(server => server.Name == leader)?.Control.Value;
 

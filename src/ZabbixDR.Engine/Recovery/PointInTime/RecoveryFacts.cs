@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.PointInTime.Examination;
+using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
@@ -31,6 +32,9 @@ internal sealed record RecoveryFacts(
     /// <summary>What a copy must leave free, or why no copy fits. A recovery in place does not ask.</summary>
     public Fact<FreeSpace> DiskSpace { get; init; }
 
+    /// <summary>What shows a standby of a single server. The topology does not know it.</summary>
+    public IReadOnlyList<string> ForeignStandbys { get; init; } = [];
+
     /// <summary>The primary's archiver; null without a primary.</summary>
     public PgArchiver? Archiver { get; init; }
 
@@ -55,9 +59,14 @@ internal sealed record RecoveryFacts(
         // If several of them fail, the error of the first is thrown.
         var search = FindRecoveryPath.RunAsync(deployment, request.Search, primary is not null, cancellation);
         var targetFirst = nodes.OrderBy(node => node.Name != name);
-        var configuration = LastConfiguration.FindAsync(deployment, member, targetFirst, cancellation);
+        var configuration = member is null
+            ? Task.FromResult<ConfigurationToKeep?>(null)
+            : LastConfiguration.FindAsync(deployment, member, targetFirst, cancellation);
+        var standbys = member is null
+            ? VerifyNoStandby.Plan(target).ReadAsync(target.Node, deployment.Topology.Postgres!, cancellation)
+            : Task.FromResult<IReadOnlyList<string>>([]);
         var zabbix = Task.WhenAll(deployment.Nodes.With(NodeRole.ZabbixServer).Except(off).Select(ReadZabbixAsync));
-        await Task.WhenAll(search, configuration, zabbix).ConfigureAwait(false);
+        await Task.WhenAll(search, configuration, standbys, zabbix).ConfigureAwait(false);
         var (path, loss) = await search.ConfigureAwait(false);
         var server = primary is null ? null : deployment.Nodes.Get(primary);
         var diskSpace = request.InPlace
@@ -69,6 +78,7 @@ internal sealed record RecoveryFacts(
         {
             Reverts = server is null ? [] : await reverts().ConfigureAwait(false),
             Off = off,
+            ForeignStandbys = await standbys.ConfigureAwait(false),
             Zabbix = await zabbix.ConfigureAwait(false),
             DiskSpace = diskSpace is null ? default : await diskSpace.ConfigureAwait(false),
             Archiver = archiver is null ? null : await archiver.ConfigureAwait(false),

@@ -27,8 +27,12 @@ internal sealed record UndoLeader(string Name, string? Loses)
             return null;
         }
 
-        var sources = new WalSources([.. found.Servers.Where(one => intact.Contains(one.Name))], found.Archive, keys);
-        sources = sources with { LastLeader = old ?? sources.LastLeader };
+        var sources = WalSources.Of(found, keys);
+        sources = sources with
+        {
+            Servers = [.. found.Servers.Where(one => intact.Contains(one.Name))],
+            LastLeader = old ?? sources.LastLeader,
+        };
 
         // While a server accepts writes, nothing is measured. An old primary that was not read keeps its place too.
         if (first == old && (found.Writers.Any() || sources.Servers.All(server => server.Name != old)))

@@ -37,12 +37,14 @@ internal sealed record FenceUnit : NodeStep
         [
             .. UnitFence.SetCommands(unit),
             Stop(unit).ToString(),
+            .. StartConfFence.SetCommands(unit),
             .. node.Definition.Roles.Contains(NodeRole.Postgres) ? [ArchiveBypass.Command] : Array.Empty<string>(),
         ],
         Destructive = true,
         Idempotent = true,
         Proof = "The fence exists, systemd has loaded it, and the unit has no main process.",
-        Undo = $"rm {UnitFence.PathFor(unit)} && systemctl daemon-reload; {undo}",
+        Undo = string.Concat(StartConfFence.LiftCommands(unit).Select(command => $"{command} && "))
+            + $"rm {UnitFence.PathFor(unit)} && systemctl daemon-reload; {undo}",
         TimeLimit = s_limit,
         Unit = unit,
         Run = run,
@@ -66,6 +68,11 @@ internal sealed record FenceUnit : NodeStep
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var (fence, report) = await UnitFence.ReadWithUnitAsync(Seen, Unit, cancellation).ConfigureAwait(false);
+        if (fence.Holds && await StartConfFence.IsMissingAsync(Seen, Unit, cancellation).ConfigureAwait(false))
+        {
+            return StepState.NotDone("start.conf still lets pg_ctlcluster start the server");
+        }
+
         return fence.Holds
             ? new StepState(report.IsDown, $"{Unit} is fenced and {report.ActiveState}")
             : StepState.NotDone($"{UnitFence.PathFor(Unit)} does not exist, or systemd has not loaded it");
@@ -75,7 +82,7 @@ internal sealed record FenceUnit : NodeStep
     {
         await using var bypass = Begin(new([Node!]) { ReloadsSystemd = true }, messages);
         await UnitFence.SetAsync(Changed, Unit, Run, Reason, cancellation).ConfigureAwait(false);
-        var stop = Stop(Unit) with { Title = What, TimeLimit = s_limit };
+        var stop = Stop(Unit) with { Title = What, TimeLimit = TimeLimit > s_limit ? TimeLimit : s_limit };
         try
         {
             var first = IsKilled ? stop with { TimeLimit = s_grace } : stop;
@@ -86,6 +93,8 @@ internal sealed record FenceUnit : NodeStep
             await Changed.RunAsync(Kill(Unit), cancellation).ConfigureAwait(false);
             await Changed.RunAsync(stop, cancellation).ConfigureAwait(false);
         }
+
+        await StartConfFence.SetAsync(Changed, Unit, Run, cancellation).ConfigureAwait(false);
     }
 
     /// <summary>The step, for a service whose data survives a kill.</summary>

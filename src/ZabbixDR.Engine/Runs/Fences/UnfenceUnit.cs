@@ -34,8 +34,11 @@ internal sealed record UnfenceUnit : NodeStep, ILiftsFence
             : StepState.NotDone($"{UnitFence.PathFor(Unit)} exists, or systemd still applies it");
     }
 
-    public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
-        Changed.RunAsync(UnitFence.LiftBefore(Unit, Start(Unit)), cancellation);
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        await StartConfFence.LiftAsync(Changed, Unit, cancellation).ConfigureAwait(false);
+        await Changed.RunAsync(UnitFence.LiftBefore(Unit, Start(Unit)), cancellation).ConfigureAwait(false);
+    }
 
     private static ChangingCommand Start(string unit) => AsRoot("systemctl", "start", "--no-block", unit);
 }

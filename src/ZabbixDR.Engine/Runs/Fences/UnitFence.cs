@@ -47,7 +47,8 @@ internal static class UnitFence
         [$"(write) {PathFor(unit)}: AssertPathExists=!{PathFor(unit)}", Reload];
 
     /// <summary>The commands that remove the fence, for a plan.</summary>
-    public static IEnumerable<string> LiftCommands(string unit) => [$"rm -f -- {PathFor(unit)}", Reload];
+    public static IEnumerable<string> LiftCommands(string unit) =>
+        [.. StartConfFence.LiftCommands(unit), $"rm -f -- {PathFor(unit)}", Reload];
 
     /// <summary>Reads the state of the fence.</summary>
     public static async Task<UnitFenceState> LookAsync(INode node, string unit, CancellationToken cancellation)
@@ -107,8 +108,12 @@ internal static class UnitFence
     }
 
     /// <summary>Removes the fence if it exists, and makes systemd reload the unit.</summary>
-    public static Task LiftAsync(IChangingNode node, string unit, CancellationToken cancellation) =>
-        node.RunAsync(Script($"the removal of the fence of {unit}", LiftScript, PathFor(unit)), cancellation);
+    public static async Task LiftAsync(IChangingNode node, string unit, CancellationToken cancellation)
+    {
+        await StartConfFence.LiftAsync(node, unit, cancellation).ConfigureAwait(false);
+        await node.RunAsync(Script($"the removal of the fence of {unit}", LiftScript, PathFor(unit)), cancellation)
+            .ConfigureAwait(false);
+    }
 
     /// <summary>The same, and then another command of root's, in one round trip.</summary>
     public static ChangingCommand LiftBefore(string unit, ChangingCommand next) => Script(

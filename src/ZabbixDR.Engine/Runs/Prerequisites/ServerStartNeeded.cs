@@ -26,8 +26,8 @@ internal sealed record ServerStartNeeded(string Node) : Prerequisite(Node)
         var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
         var paths = new NodePaths(deployment.Topology, platform);
         var query = Psql.ForReading(Psql.OnCluster(postgres, HbaErrors).Arguments);
-        string[] arguments = [paths.PostgresBinDirectory!, paths.PostgresConfigDirectory!, Psql.Program, .. query];
-        var check = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", .. arguments])
+        string[] folders = [paths.PostgresBinDirectory!, paths.PostgresConfigDirectory!, paths.PostgresDataDirectory!];
+        var check = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", .. folders, Psql.Program, .. query])
         {
             User = postgres.User,
             Title = "a script that lets PostgreSQL read its configuration",

@@ -1,8 +1,10 @@
 # shellcheck shell=dash
-# Prints why the server with the programs in $1 and the configuration in $2 would not start, and ends with 3 then.
-# The other arguments are a call of psql that lists the errors in pg_hba.conf, which only a running server can do.
-bin=$1 config=$2
-shift 2
+# Prints why the server with the programs in $1, the configuration in $2 and the data in $3 would not start, and ends
+# with 3 then. The other arguments are a call of psql that lists the errors in pg_hba.conf, if the server runs.
+bin=$1 config=$2 data=$3
+shift 3
+# Where postgresql.conf was lost with the data directory, it comes back with the backup.
+[ "$config" != "$data" ] || [ -e "$data/postgresql.conf" ] || exit 0
 refuse() { printf '%s\n' "$1" && exit 3; }
 said=$(LC_ALL=C "$bin/postgres" -D "$config" -C port 2>&1) || refuse "$said"
 # A line with ZabbixDR's name is the fence of a run, which that run removes.

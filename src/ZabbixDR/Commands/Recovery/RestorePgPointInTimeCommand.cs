@@ -6,7 +6,7 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 
-/// <summary>Restores the PostgreSQL cluster to a point in time, and puts it under Patroni again.</summary>
+/// <summary>Restores PostgreSQL to a point in time, and puts the recovered data into service.</summary>
 /// <remarks>
 /// <para>Use it to undo committed changes: a dropped table, a mass delete, a broken upgrade. -WhatIf shows the whole
 /// plan with its commands and changes nothing. Its line Loses says what will be lost.</para>
@@ -48,6 +48,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// Remove-PgKeptData removes it. Until the run begins to start Patroni on the recovered data, you can roll back with
 /// Undo-DrRun. The run has a journal on the management host and on the nodes, and holds the deployment's lock.
 /// Scheduled backups do not run meanwhile. If it is interrupted or fails, resume it with Resume-DrRun.</para>
+/// <para>A single server keeps its current settings. With -Latest, the WAL that it has not archived is saved first, and
+/// replayed too. If it has a standby, the command refuses (StandbyAttached) unless you give -AcceptStandbyRebuild. With
+/// -InPlace, it cannot be rolled back once the restore has begun.</para>
 /// <para>To find a transaction or a restore point, the command reads all archived WAL, from the end backwards. This can
 /// take long.</para>
 /// </remarks>
@@ -195,6 +198,13 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     [Form(TextForm.ZabbixItem)]
     public string[] ExcludeItem { get; set; } = [];
 
+    /// <summary>
+    /// Recovers a single server although it has a standby, which you then rebuild by hand. If commits wait for that
+    /// standby, the recovery turns this off. A cluster does not need this switch: its replicas are rebuilt.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter AcceptStandbyRebuild { get; set; }
+
     /// <inheritdoc/>
     protected override bool TakesOneInput => true;
 
@@ -213,6 +223,7 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
             LeaveZabbixStopped = LeaveZabbixStopped,
             KeepHistory = KeepHistory,
             ExcludedItems = ExcludeItem,
+            AcceptStandbyRebuild = AcceptStandbyRebuild,
         };
         var plan = await PointInTimePlan.MakeAsync(Deployment, request, cancellation);
         await LostSlots.WarnAsync(Deployment, plan, Messages(), cancellation);

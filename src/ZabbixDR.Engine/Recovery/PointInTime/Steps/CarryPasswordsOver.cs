@@ -16,7 +16,7 @@ internal sealed record CarryPasswordsOver : StandaloneServerStep
         Id = $"passwords-{server.Node.Name}",
         Node = server.Node.Name,
         What = "Restore the current passwords of the database roles",
-        Why = "Zabbix and Patroni log in with the current passwords. The recovered database has older ones.",
+        Why = "Zabbix and other services log in with the current passwords. The recovered database has older ones.",
         Commands = ["(psql, where a password differs) ALTER ROLE … PASSWORD …"],
         Idempotent = true,
         Proof = $"{SavePasswords.FileOf(server.Run)} is gone. It is deleted last.",

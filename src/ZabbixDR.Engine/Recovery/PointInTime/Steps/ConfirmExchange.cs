@@ -141,7 +141,7 @@ internal sealed record ConfirmExchange : ExaminingStep
                     $"{(chosen.KeepHistory ? "except history and trends, " : "")}all commits after {after}",
                     chosen.KeepHistory ? PointInTimeOutline.Keeps(Request) : "the old data, with its history",
                     $"from your yes {PointInTimeOutline.Until(Request)}",
-                    PointInTimeOutline.Rollback),
+                    PointInTimeOutline.Rollback(Deployment.Layout.Service)),
             ],
             Details = SafeText.Of($"To inspect the data, on {Node}:\n{Look(Server, owner)}"),
             Options = HasOptions ? [.. options.OfType<UserOption>()] : [],

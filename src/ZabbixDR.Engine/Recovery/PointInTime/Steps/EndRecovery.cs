@@ -17,7 +17,7 @@ internal sealed record EndRecovery : StandaloneServerStep
         Id = $"end-recovery-{server.Node.Name}",
         Node = server.Node.Name,
         What = "End the recovery at the target: the recovered data gets a new timeline",
-        Why = "Patroni starts only data that has left recovery at its target. Otherwise it would replay on.",
+        Why = "The service may start only data that has left recovery at its target. Otherwise it could replay on.",
         Commands = [$"(psql) {Statement}"],
         Idempotent = true,
         Proof = "PostgreSQL accepts connections, and is not in recovery any more.",

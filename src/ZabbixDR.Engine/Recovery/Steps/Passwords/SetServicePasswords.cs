@@ -27,7 +27,7 @@ internal sealed record SetServicePasswords : StandaloneServerStep
         {
             Id = $"passwords-{node.Name}",
             Node = node.Name,
-            What = "Give the roles of Patroni, Zabbix and PgBouncer the passwords of their configuration files",
+            What = "Give the roles of Zabbix and the other services the passwords of their configuration files",
             Why = "The recovered database has the passwords of the target time, and no primary has the current ones.",
             Commands = ["(psql, where a password differs) ALTER ROLE … PASSWORD …"],
             Idempotent = true,
@@ -43,7 +43,7 @@ internal sealed record SetServicePasswords : StandaloneServerStep
     /// <summary>The step for files from an archive. Their passwords may be retired, and must not come back.</summary>
     public SetServicePasswords WithoutChanges() => this with
     {
-        What = "Verify that the files of Patroni, Zabbix and PgBouncer have the passwords of the restored database",
+        What = "Verify that the files of Zabbix and the other services have the passwords of the restored database",
         Why = "After a change of a password since the configuration archive, that service could not log in.",
         Commands = ["(psql) SELECT rolname, rolpassword FROM pg_authid"],
         Proof = "The roles exist, and the passwords for Zabbix and for replication fit their hashes.",

@@ -11,7 +11,7 @@ using ZabbixDR.Engine.Runs.Waits;
 namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
 
 /// <summary>Waits until a server is the primary. If Patroni does not promote it, requests a failover to it.</summary>
-internal sealed record WaitForPrimary : NodeStep
+internal sealed record WaitForPrimary : WaitForWrites
 {
     // Patroni decides in its first loop after the server answers, which takes a second. If it has not promoted the
     // server by then, it takes it for too far behind the last position that the old leader wrote
@@ -50,12 +50,6 @@ internal sealed record WaitForPrimary : NodeStep
     };
 
     public override IEnumerable<Prerequisite> Needs() => [new PatroniLoginNeeded(Node!), new PsqlLoginNeeded(Node!)];
-
-    public override IEnumerable<AwaitedService> Awaits() => [new(Node!, NodeRole.Postgres) { IsPromoted = true }];
-
-    public override bool MakesPrimary() => true;
-
-    public override bool Displaces(string primary, string patroniUnit) => Node != primary;
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         (await ReadAsync(cancellation).ConfigureAwait(false)).State;

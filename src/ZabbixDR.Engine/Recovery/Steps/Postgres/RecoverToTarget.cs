@@ -52,9 +52,9 @@ internal sealed record RecoverToTarget : StandaloneServerStep
         {
             Id = $"recover-{server.Node.Name}",
             Node = server.Node.Name,
-            What = $"Start PostgreSQL without Patroni, and recover to {target}",
-            Why = "Patroni would start it as a standby and replay to the end of the archive, "
-                + "with the changes that must be undone. PostgreSQL does not listen on the network.",
+            What = $"Start PostgreSQL apart from the service, and recover to {target}",
+            Why = "The service must not replay the changes that are to be undone, or serve data that is not ready. "
+                + "PostgreSQL does not listen on the network.",
             Commands =
             [
                 $"install -d -m 0700 -o {standalone.Settings.User} {standalone.Folder}",
@@ -223,7 +223,12 @@ internal sealed record RecoverToTarget : StandaloneServerStep
             return null;
         }
 
-        var command = new ObservingCommand($"{Server.BinDirectory}/pg_controldata", "-D", old) { User = "root" };
+        // The control file may be the very damage that the recovery repairs.
+        var command = new ObservingCommand($"{Server.BinDirectory}/pg_controldata", "-D", old)
+        {
+            User = "root",
+            AcceptedExitCodes = [0, 1],
+        };
         var control = ControlFile.Parse((await Seen.RunAsync(command, cancellation).ConfigureAwait(false)).Lines);
         return control?.WroteAfter(InfoReader.TimelineOf(log.LastSegment), end) == true
             ? $"the primary had written up to {control.Checkpoint}, and the archive ends at {end}"

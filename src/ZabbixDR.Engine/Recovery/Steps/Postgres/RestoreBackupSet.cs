@@ -57,8 +57,8 @@ internal sealed record RestoreBackupSet : UnitStep
             Id = IdOn(server.Node),
             Node = server.Node.Name,
             What = $"Restore {set.Label} ({ByteSize.ToText(set.DatabaseSize)}) into {data}",
-            Why = "The backup had stopped before the target. Patroni must not start PostgreSQL on it: "
-                + "it would remove the target and replay the changes that must be undone.",
+            Why = "The backup had stopped before the target. The service must not start PostgreSQL on it "
+                + "before the recovery has ended there.",
             Commands = [ShellQuoting.Quote(command)],
             Idempotent = true,
             Proof = $"{server.RestoredMark} exists. It is written last, when all data is on disk.",

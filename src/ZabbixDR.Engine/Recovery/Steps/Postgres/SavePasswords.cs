@@ -36,7 +36,7 @@ internal sealed record SavePasswords : NodeStep
             Id = "save-passwords",
             Node = node.Name,
             What = "Save the password hashes of the database roles",
-            Why = "Zabbix and Patroni log in with the current passwords. The recovered database has older ones.",
+            Why = "Zabbix and other services log in with the current passwords. The recovered database has older ones.",
             Commands = [$"(on {primary.Name}) {ask.Shown}", $"(write) {FileOf(run)}"],
             Preparatory = true,
             Idempotent = true,

@@ -69,7 +69,7 @@ internal abstract record StandaloneServerStep : NodeStep
     private DrException ServerFailed(UnitState state, RecoveryLog log) => DrException.Of(
         DrErrorKind.Remote,
         Node,
-        "Starting PostgreSQL without Patroni",
+        "Starting PostgreSQL apart from the service",
         $"it ended ({state})" + (log.Fatal is { } fatal ? $": {fatal}" : ""),
         $"Its output is in /var/lib/zabbixdr/units/{Server.Unit}/output.").CausedBy(log.Cause);
 }

@@ -38,7 +38,7 @@ internal sealed record StopLeftoverServer : NodeStep
         Destructive = true,
         Idempotent = true,
         Proof = "No postgres process uses that directory.",
-        Undo = "Patroni starts it again.",
+        Undo = "Its service starts it again.",
         TimeLimit = s_limit,
         Data = data,
         Bin = bin,

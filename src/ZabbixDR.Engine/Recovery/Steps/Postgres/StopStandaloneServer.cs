@@ -16,7 +16,7 @@ internal sealed record StopStandaloneServer : StandaloneServerStep
         Id = $"stop-server-{server.Node.Name}",
         Node = server.Node.Name,
         What = "Shut the recovered server down cleanly",
-        Why = "From now on, Patroni starts it.",
+        Why = $"From now on, {server.Unit} starts it.",
         Commands = [standalone.StopCommand().ToString()],
         Idempotent = true,
         Proof = "Its unit has stopped, and pg_controldata reports the state \"shut down\".",

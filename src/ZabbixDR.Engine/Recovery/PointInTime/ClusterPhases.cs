@@ -1,0 +1,120 @@
+using System.Text.Json.Nodes;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Patroni.Documents;
+using ZabbixDR.Engine.Recovery.PointInTime.Steps;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Plans;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime;
+
+/// <summary>How a point-in-time recovery stops and starts a cluster under Patroni.</summary>
+internal sealed class ClusterPhases(DeploymentSession deployment, PointInTimeRecovery recovery)
+    : PointInTimePhases(deployment, recovery)
+{
+    private const string PatroniWouldStart =
+        "This stops Patroni and its PostgreSQL. The primary stops last, since a standby would promote itself. "
+            + "Nobody may start PostgreSQL on the old data.";
+    private const string PatroniMayLeaveIt =
+        "Patroni leaves PostgreSQL running if it is paused, or if its own stop was interrupted.";
+    private const string CheckConfiguration = "Patroni's dynamic configuration is as old as the backup, because "
+        + "neither etcd nor a server had it. Check it with patronictl show-config.";
+
+    public override IEnumerable<DrObservation> Observed =>
+        [new("Patroni's configuration", $"{Recovery.Configuration.Source}, SHA-256 {Recovery.Configuration.Digest}")];
+
+    public override IEnumerable<string> ToDo => IsConfigurationLost ? [CheckConfiguration] : [];
+
+    /// <summary>Whether Zabbix can write only once a standby streams, or that is not known.</summary>
+    protected override bool CommitsNeedStandby => IsConfigurationLost
+        || PatroniWords.IsTrue(JsonNode.Parse(Recovery.Configuration.Json)?["synchronous_mode_strict"]?.ToString());
+
+    private string EtcdMember => Recovery.EtcdMember!;
+
+    private VerifyNoOtherLeader NoOtherLeader => Recovery.NoOtherLeader!;
+
+    private bool IsConfigurationLost => Recovery.Configuration == LastConfiguration.OfBackup;
+
+    /// <summary>Whether Patroni lets the primary commit alone before it stops a synchronous standby.</summary>
+    private bool ReleasesStandbys => !CommitsNeedStandby
+        && JsonNode.Parse(Recovery.Configuration.Json)?["synchronous_mode"]?.ToString() is { } mode
+        && (PatroniWords.IsTrue(mode) || mode == "quorum");
+
+    private IEnumerable<ServerToRecover> Standbys => Recovery.Servers.Where(server => server != Recovery.Primary);
+
+    // A synchronous standby stops only after the leader's next loop, which Zabbix would have to wait for. So it stops
+    // together with Zabbix, unless Zabbix may connect through its host, or an undo may need its data.
+    private List<ServerToRecover> EarlyStandbys => !Recovery.StopsFirst && ReleasesStandbys
+        ? [.. Standbys.Where(server => !server.Node.Definition.Roles.Contains(NodeRole.ZabbixServer))]
+        : [];
+
+    public override IEnumerable<DrPlanStep?> Prepare() => [.. base.Prepare(), SaveConfiguration()];
+
+    /// <summary>Also verifies that no failover has happened during the question.</summary>
+    public override IEnumerable<DrPlanStep?> ConfirmCutover() =>
+        [.. base.ConfirmCutover(), VerifyPrimary("verify-primary", SwitchBack(Primary!.Name))];
+
+    // Zabbix stops before its database, and its last ids are read in between. Patroni's primary stops last, or a
+    // standby would promote itself.
+    protected override IEnumerable<DrPlanStep?> Stop(DrPlanStep? readIds) =>
+    [
+        NoOtherLeader with { Id = "verify-members" },
+        EarlyStandbys is [] ? null : VerifyPrimary("verify-primary-again", advice: null),
+        .. PlanSteps.InParallel([.. FenceZabbix(), .. EarlyStandbys.Select(FencePatroni)]),
+        readIds,
+        VerifyPrimary("verify-primary-last", advice: null),
+        .. PlanSteps.InParallel(Standbys.Except(EarlyStandbys).Select(FencePatroni)),
+        Recovery.Primary is { } primary ? FencePatroni(primary) : null,
+        .. PlanSteps.InParallel(Recovery.Servers.Select(server => StopLeftover(server, PatroniMayLeaveIt))),
+    ];
+
+    protected override IEnumerable<DrPlanStep?> BeforeStart() =>
+    [
+        SaveConfiguration() is { } saved ? PutConfigurationBack.Plan(saved, NoOtherLeader.Voters) : null,
+        Replicas.Count == 0 ? null : VerifyServersStopped.Plan(Target, Replicas),
+        Recovery.Off.Count == 0 ? null : VerifyFenced(Deployment, Recovery.Off),
+        NoOtherLeader,
+    ];
+
+    protected override DrPlanStep? AfterStart() => IsConfigurationLost
+        ? null
+        : VerifyPatroniConfiguration.Plan(EtcdMember, ConfigurationToKeep.Key(Deployment), Recovery.Configuration);
+
+    private SavePatroniConfiguration? SaveConfiguration()
+    {
+        var step = SavePatroniConfiguration.Plan(
+            Target.Node, EtcdMember, ConfigurationToKeep.Key(Deployment), Recovery.Configuration, Run);
+        return IsConfigurationLost ? null : step with { Others = [.. Replicas.Select(one => one.Node.Name)] };
+    }
+
+    private FenceUnit FencePatroni(ServerToRecover server) => Fence(server.Node, server.Unit, PatroniWouldStart);
+
+    // The copy gets its new timeline at the end of its Recovery. After a later failover, the cluster has the same one.
+    private VerifyPrimaryUnchanged? VerifyPrimary(string id, string? advice) =>
+        Recovery.Primary is { } first
+            ? VerifyPrimaryUnchanged.Plan(
+                id,
+                first.ToReplace(),
+                Recovery.Servers.Select(server => server.ToReplace()),
+                "After a failover since the plan was made, the run would stop the wrong server last, and recover it. "
+                    + "Once all are stopped, none can fail over.") with
+            {
+                Advice = advice,
+                NeedsPatroni = true,
+            }
+            : null;
+
+    private static VerifyMembersFenced VerifyFenced(DeploymentSession deployment, IReadOnlyList<INode> off) =>
+        VerifyMembersFenced.Plan(FencedNodes.Members(deployment, off)) with
+        {
+            Why = "A server there has the data that must be undone. It must not become the primary.",
+        };
+
+    // The run holds the lock, which keeps Invoke-PatroniSwitchover out.
+    private static string SwitchBack(string primary) =>
+        $"Nothing was stopped. Make {primary} the primary again (patronictl switchover --candidate {primary}), "
+            + "and resume the run with Resume-DrRun. Or roll back with Undo-DrRun.";
+}

@@ -1,0 +1,99 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.PointInTime.Steps;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.SingleServer;
+using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Runs.Plans;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime;
+
+/// <summary>
+/// How a point-in-time recovery stops and starts a single server. No standby has its last commits, and nothing rewrites
+/// its settings. So the recovery carries both over from the old data.
+/// </summary>
+internal sealed class SingleServerPhases(DeploymentSession deployment, PointInTimeRecovery recovery)
+    : PointInTimePhases(deployment, recovery)
+{
+    private const string NoSynchronousStandby = $"{VerifyNoStandby.Synchronous} = ''";
+
+    // The units of Debian and of PGDG allow an hour for the checkpoint of the stop.
+    private static readonly TimeSpan s_stopLimit = TimeSpan.FromHours(1);
+
+    public override IEnumerable<DrObservation> Observed =>
+        Recovery.ForeignStandbys.Select(standby => new DrObservation("standby", standby));
+
+    public override IEnumerable<string> ToDo => new[]
+    {
+        Recovery.ForeignStandbys.Count == 0
+            ? null
+            : "Stop the standby, and rebuild it with pg_basebackup. Do not promote it: it has the data from before "
+                + "this recovery. If it uses a replication slot, create that again.",
+        HasSynchronousStandby
+            ? "Commits wait for no standby now. When yours streams again, set synchronous_standby_names again with "
+                + "ALTER SYSTEM, and reload PostgreSQL."
+            : null,
+    }.OfType<string>();
+
+    // It is not named after the run. If a run is abandoned after it has overwritten the data, the next one needs it.
+    private string Saved => $"{Target.DataDirectory}.saved";
+
+    private bool SavesWal => Request.Target.Kind == RecoveryTargetKind.Latest && Recovery.Path.Gap is null;
+
+    private bool HasSynchronousStandby =>
+        Recovery.ForeignStandbys.Any(one => one.StartsWith(VerifyNoStandby.Synchronous, StringComparison.Ordinal));
+
+    public override string Loses(RecoveryLoss loss) => SavesWal && Primary is null && loss.Since is null
+        ? $"{loss.Text}, unless it can still be read in pg_wal: that WAL is saved first, and replayed too"
+        : loss.Text;
+
+    public override IEnumerable<DrPlanStep?> StopBeforeRestore() =>
+    [
+        .. base.StopBeforeRestore(),
+        SavesWal
+            ? CarryWal.Save(Target, Saved, Postgres.User, Deployment.PgBackRest.On(Target.Node).PushOffline())
+            : null,
+        Request.InPlace ? CarrySettings.Plan(Target, Target.DataDirectory, Saved, Postgres.User).Saving(Run) : null,
+    ];
+
+    public override IEnumerable<DrPlanStep?> Recover() =>
+        [SavesWal ? CarryWal.Add(Target, Saved, Copy.DataDirectory, Postgres.User) : null, .. base.Recover()];
+
+    public override IEnumerable<DrPlanStep?> SwapData() => [KeepSettings(Target.DataDirectory), .. base.SwapData()];
+
+    public override IEnumerable<DrPlanStep?> Complete() =>
+    [
+        .. base.Complete().Select(step => step is EndUnits last && last.Node == Target.Node.Name && Recovery.StopsFirst
+            ? last with { Data = Saved, Commands = [.. last.Commands, $"rm -rf -- {Saved}"] }
+            : step),
+    ];
+
+    protected override IEnumerable<DrPlanStep?> Stop(DrPlanStep? readIds) =>
+    [
+        Request.AcceptStandbyRebuild ? null : VerifyNoStandby.Plan(Target),
+        .. PlanSteps.InParallel(FenceZabbix()),
+        readIds,
+        Primary is null ? null : NotePosition(),
+        Fence(Target.Node, Target.Unit, "Nobody may start PostgreSQL on the old data.") with
+        {
+            TimeLimit = s_stopLimit,
+        },
+        StopLeftover(Target, "systemd does not stop a server that was started with pg_ctl."),
+    ];
+
+    protected override IEnumerable<DrPlanStep?> BeforeStart() => [Request.InPlace ? KeepSettings(Saved) : null];
+
+    // With the name of a standby that cannot follow, every commit would wait forever.
+    private CarrySettings KeepSettings(string from) =>
+        CarrySettings.Plan(Target, from, Copy.DataDirectory, Postgres.User) with
+        {
+            Line = HasSynchronousStandby ? NoSynchronousStandby : "",
+        };
+
+    private VerifyPrimaryUnchanged NotePosition() => VerifyPrimaryUnchanged.Plan(
+        "verify-primary-last", Target.ToReplace(), [Target.ToReplace()], "The result measures the loss up to there.") with
+    {
+        What = "Note how far PostgreSQL has written its WAL",
+        Proof = "PostgreSQL reports its position, or is down.",
+    };
+}

@@ -1,0 +1,89 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Prerequisites;
+
+namespace ZabbixDR.Engine.Recovery.Steps.SingleServer;
+
+/// <summary>
+/// Gives recovered data the current configuration files. A backup has postgresql.auto.conf as it was then, and on RHEL
+/// also postgresql.conf and pg_hba.conf. With these, a setting such as archive_timeout would fall back unnoticed. And
+/// a recovery target that stays in the file would stop a standby, or the next recovery, at the wrong place.
+/// </summary>
+internal sealed record CarrySettings : NodeStep
+{
+    private const string Unread = "unread ";
+
+    private static readonly string s_script = NodeScript.Read("carry-settings.sh");
+
+    public required string From { get; init; }
+    public required string To { get; init; }
+    public required string User { get; init; }
+    public required string Mark { get; init; }
+
+    /// <summary>A further line for postgresql.auto.conf; empty for none.</summary>
+    public string Line { get; init; } = "";
+
+    /// <param name="server">The server.</param>
+    /// <param name="from">The directory with the current files. If it is the other one, its files stay.</param>
+    /// <param name="to">The recovered data.</param>
+    /// <param name="user">The owner of the data.</param>
+    public static CarrySettings Plan(ServerToRecover server, string from, string to, string user) => new()
+    {
+        Id = $"carry-settings-{server.Node.Name}",
+        Node = server.Node.Name,
+        What = "Give the recovered data the current settings, without a recovery target",
+        Why = "The backup has the configuration files of its own time, and pgBackRest has added the target to them.",
+        Commands =
+        [
+            $"cp -RPp {from}/{{*.conf,*.d,*.crt,*.key,*.pem,*.crl}} {to}",
+            $"(edit) {to}/postgresql.auto.conf: remove recovery_target and the restore_command of this recovery",
+        ],
+        Idempotent = true,
+        Proof = $"{MarkOf(server.Run, "settings")} exists. It is written last.",
+        Undo = "Nothing to undo: the recovered data is not in use yet.",
+        TimeLimit = TimeSpan.FromMinutes(2),
+        From = from,
+        To = to,
+        User = user,
+        Mark = MarkOf(server.Run, "settings"),
+    };
+
+    /// <summary>The step, for saving the files from data that is about to be overwritten.</summary>
+    public CarrySettings Saving(string run) => this with
+    {
+        Id = $"save-settings-{Node}",
+        What = $"Save the current settings in {To}",
+        Why = "The restore overwrites them with those of the backup.",
+        Commands = [Commands[0]],
+        Proof = $"{MarkOf(run, "settings-saved")} exists. It is written last.",
+        Undo = "Nothing to undo: the files are only copied.",
+        Mark = MarkOf(run, "settings-saved"),
+    };
+
+    public override IEnumerable<Prerequisite> Needs() => From == To ? [] : [new ServerStartNeeded(Node!)];
+
+    public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
+        await NodeFiles.StatAsync(Seen, Mark, cancellation, user: null).ConfigureAwait(false) is null
+            ? StepState.NotDone($"{To} does not have the current files yet")
+            : StepState.Done($"{To} has the current files, as far as they could be read");
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        var carry = OwnerScript.Marking(Mark, To, User, s_script, From, To, Line) with { Title = What };
+        var printed = await Changed.RunAsync(carry, cancellation).ConfigureAwait(false);
+        var unread = printed.Lines.Where(line => line.StartsWith(Unread, StringComparison.Ordinal))
+            .Select(line => line[Unread.Length..]).ToList();
+        if (unread.Count > 0)
+        {
+            messages?.Report(new OperationMessage(
+                IsWarning: true,
+                $"{string.Join(", ", unread)} could not be read in {From}, and is as old as the backup now. Repeat the "
+                    + "changes of settings that were made since then."));
+        }
+    }
+
+    private static string MarkOf(string run, string name) => $"{RunJournals.NodeFolder}/{run}.{name}";
+}
