@@ -34,13 +34,44 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
         return await OfAsync(withoutStanza ?? "", cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>The settings for a configuration.</summary>
-    internal async Task<PgBackRestSettings> OfAsync(string text, CancellationToken cancellation)
+    /// <summary>The settings of a single server. Without a stanza of its own, they are a proposal that works.</summary>
+    public async Task<PgBackRestSettings> OfSingleServerAsync(
+        INode server, string archiveCommand, CancellationToken cancellation) => await OfSingleServerAsync(
+        await ReadAsync(server, postgres.User, cancellation).ConfigureAwait(false) ?? "", archiveCommand, cancellation)
+        .ConfigureAwait(false);
+
+    // Any other stanza is the example of a package, or belongs to another instance.
+    internal async Task<PgBackRestSettings> OfSingleServerAsync(
+        string text, string archiveCommand, CancellationToken cancellation)
     {
         var all = PgBackRestFile.Parse(text);
-        var stanza = all.Stanzas.OrderBy(name =>
-            all.DataDirectories.GetValueOrDefault(name)?.TrimEnd('/') != postgres.DataDirectory?.TrimEnd('/'))
-            .FirstOrDefault(DraftDefaults.Cluster);
+        var archived = archiveCommand.Split(' ', '=').SkipWhile(word => word != "--stanza").ElementAtOrDefault(1);
+        if (all.Stanzas.OrderBy(name => name != archived).FirstOrDefault(name => name == archived || IsOwn(all, name))
+            is { } own)
+        {
+            return await OfAsync(text, cancellation, own).ConfigureAwait(false);
+        }
+
+        const string Usual = DraftDefaults.SingleServer;
+        var stanza = all.Stanzas.Contains(Usual) ? $"{Usual}-{postgres.Port}" : Usual;
+        var proposal = await OfAsync(text, cancellation, stanza).ConfigureAwait(false);
+        found.Warn("pgbackrest", "pgBackRest has no stanza for this server, so no backup is known. The section "
+            + $"pgbackrest is a proposal, with the repository {proposal.Repository.Path}. Backups on this host are "
+            + "lost with it: set the repository to storage elsewhere. Then run Install-PgBackRestConfiguration -Merge, "
+            + "Initialize-PgBackRestStanza -SkipCheck, Enable-PgWalArchiving -Restart and "
+            + "Invoke-PgBackRestBackup Full.");
+
+        // Without a retention, the backups and their WAL grow until the disk is full.
+        return proposal is { OtherRepositories: [], Repository.Number: 1, RetentionFull: null, RetentionDays: null }
+            ? proposal with { RetentionFull = 2 }
+            : proposal;
+    }
+
+    /// <summary>The settings for a configuration; by default of the stanza that has the data directory.</summary>
+    internal async Task<PgBackRestSettings> OfAsync(string text, CancellationToken cancellation, string? stanza = null)
+    {
+        var all = PgBackRestFile.Parse(text);
+        stanza ??= all.Stanzas.OrderBy(name => !IsOwn(all, name)).FirstOrDefault(DraftDefaults.Cluster);
         var (repositories, hostUser) = (new List<RepositorySettings>(), PgBackRestSettings.DefaultHostUser);
         var numbers = PgBackRestFile.Parse(text, stanza).Repositories;
         foreach (var number in numbers)
@@ -74,6 +105,9 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
             CipherPass = first.CipherPass,
         };
     }
+
+    private bool IsOwn(PgBackRestFile file, string stanza) =>
+        file.DataDirectories.GetValueOrDefault(stanza)?.TrimEnd('/') == postgres.DataDirectory?.TrimEnd('/');
 
     private async Task<string?> ReadAsync(INode node, string user, CancellationToken cancellation) =>
         (await PgBackRestSources.ReadAsync(node, found.Layout.PgBackRestConfigFiles, user, cancellation)

@@ -9,9 +9,12 @@ internal static class DiscoverPooler
 {
     private const string Include = "%include";
 
-    /// <summary>The settings on the first node where it runs; null if it runs on none.</summary>
-    /// <exception cref="DrException">Those of <see cref="NodeFiles"/>.</exception>
-    public static async Task<PoolerSettings?> RunAsync(IEnumerable<INode> nodes, CancellationToken cancellation)
+    /// <summary>The settings on the first node where it runs; null if it runs on none, or cannot be read.</summary>
+    public static Task<PoolerSettings?> OrWarnAsync(
+        DiscoveredDeployment found, IEnumerable<INode> nodes, CancellationToken cancellation) => found.OrWarnAsync(
+        "postgres", "The pooler could not be read; add it to the file.", () => RunAsync(nodes, cancellation));
+
+    private static async Task<PoolerSettings?> RunAsync(IEnumerable<INode> nodes, CancellationToken cancellation)
     {
         var defaults = new PoolerSettings();
         foreach (var node in nodes)

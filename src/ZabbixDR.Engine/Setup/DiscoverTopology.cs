@@ -7,7 +7,7 @@ using ZabbixDR.Engine.Topology;
 namespace ZabbixDR.Engine.Setup;
 
 /// <summary>
-/// Discovers a deployment. It begins at one node that runs Patroni, and logs in to the hosts that it learns of there.
+/// Discovers a deployment. It begins at one node, and logs in to the hosts that it learns of there.
 /// Data that cannot be read becomes a note, not a guess.
 /// </summary>
 public static class DiscoverTopology
@@ -18,7 +18,9 @@ public static class DiscoverTopology
     /// <param name="messages">Receives a warning for data that could not be read.</param>
     /// <param name="cancellation">Ends the discovery.</param>
     /// <exception cref="DrException">
-    /// <c>PatroniNotFound</c>, <c>PlatformUnknown</c>, <c>PatroniFileUnreadable</c>, and those of <see cref="INode"/>.
+    /// <c>PatroniNotFound</c>, <c>PlatformUnknown</c>, <c>PatroniFileUnreadable</c>, <c>ZabbixDatabaseNotFound</c>,
+    /// <c>ZabbixDatabaseUnclear</c>, <c>ServerManagedElsewhere</c>, <c>ServerIsStandby</c>, and those of
+    /// <see cref="INode"/>.
     /// </exception>
     public static async Task<TopologyDraft> RunAsync(
         DiscoveryRequest request,
@@ -31,7 +33,14 @@ public static class DiscoverTopology
         {
             var layout = await NodePlatform.ReadAsync(ssh.First, cancellation).ConfigureAwait(false);
             var found = new DiscoveredDeployment(request, ssh, layout, messages);
-            var topology = await ReadAsync(request, found, session.Secrets, cancellation).ConfigureAwait(false);
+            var topology = DraftDefaults.Complete(
+                await ReadAsync(request, found, session.Secrets, cancellation).ConfigureAwait(false));
+            if (!found.Hosts.Exists(host => host.Role == NodeRole.ZabbixServer))
+            {
+                found.Warn(
+                    "nodes", "No Zabbix server was found. Add each one, so that a recovery stops and starts it.");
+            }
+
             found.Notes["sites"] = "Guessed from names such as pg-siteA; otherwise one network is one site. "
                 + "Check this, and the sites of the nodes.";
             found.Notes["etcd.snapshots"] = "Keep the snapshots at both sites: copies names nodes that get each one.";
@@ -52,15 +61,23 @@ public static class DiscoverTopology
         var unit = await PatroniUnit.ReadAsync(node, service?.Unit ?? layout.PatroniUnit, cancellation)
             .ConfigureAwait(false);
         var file = await PatroniOnNode.ReadAsync(node, unit, layout.PatroniConfigFile, cancellation)
-            .ConfigureAwait(false) ?? throw PatroniNotFound(node, unit.ConfigFile ?? layout.PatroniConfigFile);
+            .ConfigureAwait(false);
+        if (file is null)
+        {
+            // A Patroni that runs without a file that can be found still manages its server.
+            var single = service is null
+                ? await new DiscoverSingleServer(request, found).RunAsync(cancellation).ConfigureAwait(false)
+                : null;
+            var missing = unit.ConfigFile ?? layout.PatroniConfigFile;
+            return single ?? throw PatroniNotFound(node, service is null ? null : missing);
+        }
+
         var (patroni, postgres, servers) = await new DiscoverPatroni(found, file, unit.User)
             .RunAsync(secrets, cancellation).ConfigureAwait(false);
         var etcd = await new DiscoverEtcd(found, file, unit.User).RunAsync(cancellation).ConfigureAwait(false);
-        var pooler = await found.OrWarnAsync(
-            "postgres",
-            "The pooler could not be read; add it to the file.",
-            () => DiscoverPooler.RunAsync(servers.Prepend(node).Distinct(), cancellation)).ConfigureAwait(false);
-        var search = new DiscoverZabbix(found, postgres);
+        var pooler = await DiscoverPooler.OrWarnAsync(found, servers.Prepend(node).Distinct(), cancellation)
+            .ConfigureAwait(false);
+        var search = new DiscoverZabbix(found, node, postgres);
         var (zabbix, database) = await search.RunAsync(cancellation).ConfigureAwait(false);
         var backups = await new DiscoverPgBackRest(found, postgres).RunAsync(servers, cancellation)
             .ConfigureAwait(false);
@@ -69,13 +86,8 @@ public static class DiscoverTopology
             "The load balancers could not be searched; add them to the file, with roles: [].",
             async () => await new DiscoverLoadBalancers(found, patroni.RestPort)
                 .RunAsync(search.ClientAddresses, cancellation).ConfigureAwait(false)).ConfigureAwait(false);
-        if (!found.Hosts.Exists(host => host.Role == NodeRole.ZabbixServer))
-        {
-            found.Warn("nodes", "No Zabbix server was found. Add each one, so that a recovery stops and starts it.");
-        }
-
         var (sites, nodes) = DiscoveredLayout.Of(found.Hosts);
-        return DraftDefaults.Complete(new DrTopology
+        return new DrTopology
         {
             Name = request.Name ?? patroni.Scope,
             Path = request.Path,
@@ -88,15 +100,15 @@ public static class DiscoverTopology
             Etcd = etcd,
             PgBackRest = backups,
             Zabbix = zabbix,
-        });
+        };
     }
 
-    /// <error>The node has no Patroni configuration.</error>
-    private static DrException PatroniNotFound(INode node, string file) => DrException.Of(
+    /// <error>The node runs neither PostgreSQL nor Zabbix, or its Patroni has no configuration file.</error>
+    private static DrException PatroniNotFound(INode node, string? file) => DrException.Of(
         DrErrorKind.NotFound,
         node.Name,
-        "Looking for Patroni",
-        $"{file} does not exist",
-        "Name a node that runs PostgreSQL under Patroni. PostgreSQL without Patroni, and a Zabbix on MySQL, MariaDB "
+        file is null ? "Looking for PostgreSQL" : "Looking for Patroni",
+        file is null ? "neither PostgreSQL nor a Zabbix server runs there" : $"{file} does not exist",
+        "Name a node that runs Zabbix's PostgreSQL. PostgreSQL in a container, and a Zabbix on MySQL, MariaDB "
             + "or Oracle, are not supported.");
 }

@@ -5,7 +5,7 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Setup;
 
 /// <summary>Discovers Zabbix's database, the servers that it lists, and their way to it.</summary>
-internal sealed class DiscoverZabbix(DiscoveredDeployment found, PostgresSettings postgres)
+internal sealed class DiscoverZabbix(DiscoveredDeployment found, INode databaseNode, PostgresSettings postgres)
 {
     private const string Databases = "SELECT datname::text FROM pg_database "
         + "WHERE datallowconn AND NOT datistemplate ORDER BY datname <> 'zabbix', datname";
@@ -15,18 +15,29 @@ internal sealed class DiscoverZabbix(DiscoveredDeployment found, PostgresSetting
 
     private ZabbixSettings _settings = new();
 
+    /// <summary>The server that the discovery began at, and has added already.</summary>
+    public InstalledZabbix? Known { get; init; }
+
     /// <summary>The addresses from which Zabbix's database has sessions.</summary>
     public IReadOnlyList<string> ClientAddresses { get; private set; } = [];
 
     /// <summary>The settings, null if all are the defaults; and the name of the database.</summary>
     public async Task<(ZabbixSettings?, string Database)> RunAsync(CancellationToken cancellation)
     {
+        _settings = Known?.Settings ?? _settings;
         var database = await found.OrWarnAsync(
             "nodes",
             "The Zabbix servers could not be read from the database; add them to the file.",
             () => SearchAsync(cancellation)).ConfigureAwait(false);
-        return (_settings == new ZabbixSettings() ? null : _settings, database ?? postgres.Database);
+        database ??= Known?.Startup["DBName"] ?? postgres.Database;
+        return (_settings == new ZabbixSettings() ? null : _settings, database);
     }
+
+    /// <summary>The rows of ha_node in a database; by default in the first one that has this table.</summary>
+    /// <exception cref="DrException">Those of <see cref="PostgresClient"/>.</exception>
+    public static async Task<IReadOnlyList<ZabbixHaNode>> ReadServersAsync(
+        INode node, PostgresSettings postgres, string? database, CancellationToken cancellation) =>
+        (await FindAsync(node, postgres, database, cancellation).ConfigureAwait(false))?.Servers ?? [];
 
     /// <summary>
     /// The servers that exist. Zabbix keeps the row of a server that was renamed, or ran alone before.
@@ -38,20 +49,22 @@ internal sealed class DiscoverZabbix(DiscoveredDeployment found, PostgresSetting
     private static bool IsRunning(ZabbixHaNode server) =>
         server.Status is ZabbixHaStatus.Active or ZabbixHaStatus.Standby;
 
-    private async Task<string?> SearchAsync(CancellationToken cancellation)
+    private static async Task<(string Name, IReadOnlyList<ZabbixHaNode> Servers)?> FindAsync(
+        INode node, PostgresSettings postgres, string? database, CancellationToken stop)
     {
         DrException? first = null;
-        var names = await ListAsync(Psql.MaintenanceDatabase, Databases, cancellation).ConfigureAwait(false);
+        var client = new PostgresClient(postgres);
+        var names = database is null
+            ? await ListAsync(client, node, Psql.MaintenanceDatabase, Databases, stop).ConfigureAwait(false)
+            : [database];
         foreach (var name in names)
         {
-            var (servers, failure) = await DrException.TryAsync(() => InAsync(
-                name,
-                session => ZabbixDatabase.ReadHaNodesAsync(session, found.Ssh.First.Name, cancellation),
-                cancellation)).ConfigureAwait(false);
+            var (servers, failure) = await DrException.TryAsync(() => client.ReadInAsync(
+                node, name, (session, end) => ZabbixDatabase.ReadHaNodesAsync(session, node.Name, end), stop))
+                .ConfigureAwait(false);
             if (servers is not null)
             {
-                await AddAsync(name, servers, cancellation).ConfigureAwait(false);
-                return name;
+                return (name, servers);
             }
 
             first ??= failure;
@@ -60,10 +73,23 @@ internal sealed class DiscoverZabbix(DiscoveredDeployment found, PostgresSetting
         return first is null ? null : throw first;
     }
 
+    private async Task<string?> SearchAsync(CancellationToken cancellation)
+    {
+        if (await FindAsync(databaseNode, postgres, Known?.Startup["DBName"], cancellation).ConfigureAwait(false)
+            is not var (name, servers))
+        {
+            return null;
+        }
+
+        await AddAsync(name, servers, cancellation).ConfigureAwait(false);
+        return name;
+    }
+
     private async Task AddAsync(string database, IReadOnlyList<ZabbixHaNode> servers, CancellationToken cancellation)
     {
-        ClientAddresses = await ListAsync(database, Clients, cancellation).ConfigureAwait(false);
-        foreach (var server in Current(servers))
+        var client = new PostgresClient(postgres);
+        ClientAddresses = await ListAsync(client, databaseNode, database, Clients, cancellation).ConfigureAwait(false);
+        foreach (var server in Current(servers).Where(one => one.Name != Known?.Startup.File.HaName))
         {
             await AddAsync(server, ClientAddresses, cancellation).ConfigureAwait(false);
         }
@@ -71,7 +97,7 @@ internal sealed class DiscoverZabbix(DiscoveredDeployment found, PostgresSetting
         var proxies = await found.OrWarnAsync(
             "nodes",
             "The proxies could not be read from the database; add them to the file.",
-            async () => await InAsync(database, one => ProxyAddresses.ReadAsync(one, cancellation), cancellation)
+            async () => await client.ReadInAsync(databaseNode, database, ProxyAddresses.ReadAsync, cancellation)
                 .ConfigureAwait(false)).ConfigureAwait(false);
         await DiscoverProxies.RunAsync(found, proxies ?? [], cancellation).ConfigureAwait(false);
     }
@@ -133,20 +159,11 @@ internal sealed class DiscoverZabbix(DiscoveredDeployment found, PostgresSetting
         return found.Hosts.Exists(host => host.Role == NodeRole.Postgres && host.Ip == ip) ? null : only;
     }
 
-    private Task<IReadOnlyList<string>> ListAsync(string database, string query, CancellationToken cancellation) =>
-        InAsync(
+    private static Task<IReadOnlyList<string>> ListAsync(
+        PostgresClient client, INode node, string database, string query, CancellationToken cancellation) =>
+        client.ReadInAsync(
+            node,
             database,
-            session => session.QueryAsync("Looking for Zabbix", query, row => row.GetString(0), cancellation),
+            (session, stop) => session.QueryAsync("Looking for Zabbix", query, row => row.GetString(0), stop),
             cancellation);
-
-    private async Task<T> InAsync<T>(
-        string database, Func<PostgresSession, Task<T>> read, CancellationToken cancellation)
-    {
-        var node = found.Ssh.First;
-        var session = await new PostgresClient(postgres).OpenAsync(node, database, cancellation).ConfigureAwait(false);
-        await using (session.ConfigureAwait(false))
-        {
-            return await read(session).ConfigureAwait(false);
-        }
-    }
 }

@@ -19,6 +19,14 @@ internal sealed class DiscoveredHosts(DiscoveryRequest request, SessionAccess se
         ? !IPAddress.IsLoopback(parsed) && !parsed.Equals(IPAddress.Any) && !parsed.Equals(IPAddress.IPv6Any)
         : SafeName.Is(address) && address.Split('.')[0] is not ("localhost" or "local");
 
+    /// <summary>The first part of a host's own name; null if it has none, and calls itself localhost.</summary>
+    /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
+    public static async Task<string?> ReadNameAsync(INode node, CancellationToken cancellation)
+    {
+        var name = (await node.RunAsync(new("uname", "-n"), cancellation).ConfigureAwait(false)).Output.Trim();
+        return IsRemote(name) ? name.Split('.')[0] : null;
+    }
+
     /// <summary>Logs in to a host: at the first node's SSH port, or else at the default one.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public Task<INode> ReachAsync(string address, CancellationToken cancellation) =>

@@ -2,11 +2,11 @@ namespace ZabbixDR.Engine.Setup;
 
 /// <summary>What the user says about a deployment to discover.</summary>
 /// <param name="Path">The absolute path of the future topology file.</param>
-/// <param name="Address">The address of a node that runs Patroni.</param>
+/// <param name="Address">The address of a node that runs PostgreSQL, or of a single server's Zabbix.</param>
 /// <param name="Access">How nodes are reached.</param>
 public sealed record DiscoveryRequest(string Path, string Address, AccessSettings Access)
 {
-    /// <summary>The deployment's name; null to use Patroni's scope.</summary>
+    /// <summary>The deployment's name; null to use Patroni's scope, or zabbix.</summary>
     public string? Name { get; init; }
 
     /// <summary>The port of that node's SSH server; null for the default.</summary>

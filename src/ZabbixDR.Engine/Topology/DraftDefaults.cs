@@ -6,6 +6,9 @@ internal static class DraftDefaults
     /// <summary>The name of the cluster and of the stanza.</summary>
     public const string Cluster = "zabbix-cluster";
 
+    /// <summary>The name of a single server's deployment and of its stanza.</summary>
+    public const string SingleServer = "zabbix";
+
     /// <summary>The environment variable for etcd's password.</summary>
     public const string EtcdPasswordVariable = "ETCD_ROOT_PASSWORD";
 

@@ -18,6 +18,9 @@ namespace ZabbixDR.Commands.Setup;
 /// hold a virtual address of the database. It finds their logins, ports and paths, PgBouncer, and each site's virtual
 /// address. It changes nothing there. Beside the file, it creates the folders for snapshots and archives. Supply the
 /// secrets, then run Test-DrTopology.</para>
+/// <para>For a single server, name the host of PostgreSQL or that of Zabbix, or local on that host itself. Of several
+/// instances, it takes the one that Zabbix uses. If pgBackRest has no stanza for it, the file proposes one. It refuses
+/// a standby, and a server that repmgr, pg_auto_failover or Pacemaker manages.</para>
 /// <para>The file contains no secret. Where one is needed, it names an environment variable, or a file in
 /// -SecretDirectory. Comments mark what could not be found out. An editor can check the file with the schema in the
 /// module's folder: zabbixdr.schema.json.</para>
@@ -40,6 +43,10 @@ namespace ZabbixDR.Commands.Setup;
 /// <example>
 /// <code>New-DrTopology ./zabbixdr.yaml -FromNode 10.1.0.11 -User zabbixdr | Connect-DrDeployment</code>
 /// <para>Reads a deployment from one of its PostgreSQL nodes, and connects to it.</para>
+/// </example>
+/// <example>
+/// <code>New-DrTopology ./zabbixdr.yaml -FromNode local</code>
+/// <para>Reads a single server on the host that runs this command.</para>
 /// </example>
 /// <example>
 /// <code>
@@ -101,7 +108,7 @@ public sealed class NewDrTopologyCommand : AccessCmdlet
     [Parameter(Mandatory = true, ParameterSetName = "Placeholder")]
     public Hashtable Placeholder { get; set; } = [];
 
-    /// <summary>Address of a node that runs Patroni. Default: the command asks for it.</summary>
+    /// <summary>Address of a node that runs PostgreSQL, or local. Default: the command asks for it.</summary>
     [Parameter(ParameterSetName = "Discover")]
     [ValidateNotNullOrEmpty]
     public string FromNode { get; set; } = "";

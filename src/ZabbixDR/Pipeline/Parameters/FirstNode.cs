@@ -7,7 +7,7 @@ namespace ZabbixDR.Pipeline.Parameters;
 /// <summary>The node from which a deployment is discovered. If it is not given, a person is asked for it.</summary>
 internal static class FirstNode
 {
-    private const string Node = "Address of a server that runs Patroni";
+    private const string Node = "Address of a server that runs PostgreSQL";
     private const string Login = "Login user there (empty: as ssh does)";
 
     /// <summary>Returns the address and the login user.</summary>
@@ -46,7 +46,7 @@ internal static class FirstNode
         null,
         "Creating the topology file",
         "it is not known where the deployment is",
-        "Name a server that runs Patroni, and the login user: "
+        "Name a server that runs PostgreSQL, and the login user: "
         + "New-DrTopology ./zabbixdr.yaml -FromNode 10.1.0.11 -User zabbixdr. "
         + "If no server runs yet, describe each with -Node: Get-Help New-DrTopology -Examples.");
 }
