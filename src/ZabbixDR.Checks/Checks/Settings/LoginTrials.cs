@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation.SingleServer;
 
 namespace ZabbixDR.Engine.Checks.Settings;
 
@@ -21,8 +22,11 @@ internal static class LoginTrials
         var trials = new List<Task<DrCheck>>();
         if (node.Definition.Roles.Contains(NodeRole.Postgres))
         {
-            trials.Add(TryAsync("postgres.login", node, OpenDatabaseAsync));
-            trials.Add(TryAsync("patroni.login", node, () => deployment.Patroni.TryLoginAsync(node, cancellation)));
+            var login = TryAsync("postgres.login", node, OpenDatabaseAsync);
+            trials.Add(login);
+            trials.Add(ServerInstance.Reader(deployment, node) is { } read
+                ? InstanceComparison.RunAsync(deployment.Topology, node, login, () => read(cancellation))
+                : TryAsync("patroni.login", node, () => deployment.Patroni.TryLoginAsync(node, cancellation)));
         }
 
         if (node.Definition.Roles.Contains(NodeRole.Etcd))

@@ -18,7 +18,8 @@ namespace ZabbixDR.Engine.Checks.Settings;
 /// <check id="patroni.rest.port">Patroni's REST API has the port of the topology.</check>
 /// <check id="patroni.scope">Patroni has the cluster name of the topology.</check>
 /// <check id="pooler.unit">The connection pooler runs.</check>
-/// <check id="postgres.dataDirectory">Patroni uses the data directory of the topology.</check>
+/// <check id="postgres.configDirectory">A single server's postgresql.conf is where the topology expects it.</check>
+/// <check id="postgres.dataDirectory">Patroni or postgresql.conf names the data directory of the topology.</check>
 /// <check id="postgres.port">Patroni gives PostgreSQL the port of the topology.</check>
 /// <check id="postgres.version">The data directory has the major version of the topology.</check>
 /// <check id="pgbackrest.cipherPass">

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
@@ -11,12 +12,16 @@ using ZabbixDR.Engine.Topology;
 namespace ZabbixDR.Engine.Observation.Drift;
 
 /// <summary>Reads the settings of one node. A service whose files cannot be read hides no other one.</summary>
-internal sealed class ReadNodeSettings
+internal sealed partial class ReadNodeSettings
 {
     public const string ZabbixPassword = "Zabbix's DBPassword";
     public const string EtcdAddress = "the address in etcd's peer URL";
 
     private const string VersionId = "postgres.version";
+    private const string ConfigId = "postgres.configDirectory";
+
+    private const string StandbyCure =
+        "finish its upgrade: a standby needs an empty data directory, so move the old one aside";
 
     private readonly List<Setting> _settings = [];
     private readonly List<CertificateFile> _certificates = [];
@@ -82,13 +87,16 @@ internal sealed class ReadNodeSettings
     private async Task<NodeSettings> ReadAsync(bool hasData)
     {
         var (roles, hasCredentials) = (_node.Definition.Roles, Secrets is not null);
-        var isServer = roles.Contains(NodeRole.Postgres) && _topology is { Postgres: not null, Patroni: not null };
+        var isServer = roles.Contains(NodeRole.Postgres) && _topology.Postgres is not null;
+        var (fileId, readFile, cure) = _topology.Layout().Choose<(string, Func<Task>, string)>(
+            cluster: (PatroniSettingsOfNode.FileId, PatroniAsync, StandbyCure),
+            singleServer: (ConfigId, PostgresAsync, "finish its upgrade"));
         var hasPgBackRest = _topology is { PgBackRest: not null, Postgres: not null }
             && RepositoryHost.Works(_topology, _node.Definition);
         (bool Applies, string Id, Func<Task> Read)[] parts =
         [
-            (isServer, PatroniSettingsOfNode.FileId, PatroniAsync),
-            (isServer && hasData, VersionId, VersionAsync),
+            (isServer, fileId, readFile),
+            (isServer && hasData, VersionId, () => VersionAsync(cure)),
             (hasPgBackRest, PgBackRestSettingsOfNode.FileId, PgBackRestAsync),
             (hasPgBackRest, "pgbackrest.repository", ExportsAsync),
             (isServer, PatroniSettingsOfNode.DataDirectory, FollowLinksAsync),
@@ -150,17 +158,28 @@ internal sealed class ReadNodeSettings
         }
     }
 
+    // Debian's postgresql.conf names the data directory. An old one would start the server on data that was given up.
+    private async Task PostgresAsync()
+    {
+        var folder = _paths.PostgresConfigDirectory!.TrimEnd('/');
+        var path = $"{folder}/postgresql.conf";
+        var text = await _files.ReadAsync(path, _topology.Postgres!.User).ConfigureAwait(false);
+        Add([Setting.OfKey(ConfigId, Agreement.None, folder, text is null ? null : folder)], [path]);
+        if (DataDirectoryLine().Matches(text ?? "") is [.., var last])
+        {
+            var (stated, value) = (_paths.PostgresDataDirectory!.TrimEnd('/'), last.Groups[1].Value.TrimEnd('/'));
+            Add([Setting.OfKey(PatroniSettingsOfNode.DataDirectory, Agreement.Paths, stated, value)], [path]);
+        }
+    }
+
     // A server that has lost its data has no version, and a recovery is just what it needs.
-    private async Task VersionAsync()
+    private async Task VersionAsync(string cure)
     {
         var postgres = _topology.Postgres!;
         var text = await _files.ReadAsync($"{_paths.PostgresDataDirectory}/PG_VERSION", postgres.User)
             .ConfigureAwait(false);
         var subject = int.TryParse(text, out _) ? Agreement.Version : Agreement.None;
-        _settings.Add(Setting.OfKey(VersionId, subject, $"{postgres.Version}", text?.Trim()) with
-        {
-            Cure = "finish its upgrade: a standby needs an empty data directory, so move the old one aside",
-        });
+        _settings.Add(Setting.OfKey(VersionId, subject, $"{postgres.Version}", text?.Trim()) with { Cure = cure });
     }
 
     private async Task PgBackRestAsync()
@@ -308,4 +327,7 @@ internal sealed class ReadNodeSettings
             return null;
         }
     }
+
+    [GeneratedRegex(@"^[ \t]*data_directory[ \t=]+'(/[^'\n]*)'", RegexOptions.Multiline)]
+    private static partial Regex DataDirectoryLine();
 }
