@@ -67,7 +67,9 @@ public sealed class RestoreManagementHost : IAsyncDisposable
             throw ManagementFileExists(taken);
         }
 
-        return $"Write {_copy.Name} of {_createdAt:u}, its files, the archives and the newest etcd snapshot";
+        return _files.Any(file => SnapshotsInRepository.IsNamed(file.Name))
+            ? $"Write {_copy.Name} of {_createdAt:u}, its files, the archives and the newest etcd snapshot"
+            : $"Write {_copy.Name} of {_createdAt:u}, its files and the archives";
     }
 
     /// <summary>Writes the folder. A damaged archive or snapshot is left out.</summary>

@@ -120,6 +120,6 @@ internal static class ArchiveSeal
         null,
         "Reading configuration.key",
         $"it has {length} characters, and a key under {ShortestKey} can be guessed",
-        "Make a random one with: openssl rand -hex 32. Keep a copy outside both sites: without it, nobody can open "
+        "Make a random one with: openssl rand -hex 32. Keep a copy outside the deployment: without it, nobody can open "
         + "the archives.");
 }

@@ -107,14 +107,8 @@ public static class ConfigurationPaths
         ],
         [NodeRole.Postgres] =
         [
-            Optional("/etc/patroni", "Patroni, with passwords"),
-            Optional("/etc/patroni_env.conf", "environment of Patroni"),
-            .. Service("patroni"),
             .. s_pgBackRest,
             Optional("/etc/cron.d/pgbackrest-*", "schedules from before ZabbixDR"),
-            Optional("/etc/postgresql", "config_dir of PostgreSQL (Debian)"),
-            Optional("/etc/postgresql-common", "bars a second server (Debian)"),
-            Optional("/etc/udev/rules.d", "watchdog of Patroni"),
             Optional("/var/lib/postgresql/.ssh", "logins of pgBackRest hosts (Debian)"),
             Optional("/var/lib/pgsql/.ssh", "logins of pgBackRest hosts (RHEL)"),
         ],
@@ -187,7 +181,7 @@ public static class ConfigurationPaths
         {
             NodeRole.ZabbixServer => [[debian.ZabbixServerConfigFile]],
             NodeRole.Proxy => [["/etc/zabbix/zabbix_proxy.conf"]],
-            NodeRole.Postgres => [[debian.PatroniConfigFile, redHat.PatroniConfigFile], .. PgBackRest()],
+            NodeRole.Postgres => [ServerFiles.Of(topology).Main, .. PgBackRest()],
             NodeRole.Repository => PgBackRest(),
             NodeRole.Etcd => [s_etcdYaml, [.. s_etcdYaml, debian.Layout.EtcdConfigFile, redHat.Layout.EtcdConfigFile]],
             _ => [],
@@ -228,16 +222,8 @@ public static class ConfigurationPaths
     private static IEnumerable<ConfigurationPath> OfNode(
         DrTopologyNode node, DrTopology topology, bool includeHostKeys)
     {
-        var asked = node.Roles.SelectMany(role => s_byRole.GetValueOrDefault(role, [])).Concat(s_everywhere);
-        if (topology.Patroni is { } patroni && node.Roles.Contains(NodeRole.Postgres))
-        {
-            // The packages of Debian and of PGDG for RHEL keep the file in this folder, each under its own name.
-            // Patroni may read several files from it.
-            const string Folder = "/etc/patroni";
-            var isElsewhere = patroni.ConfigFile?.StartsWith(Folder + "/", StringComparison.Ordinal) == false;
-            asked = asked.Append(Required(isElsewhere ? patroni.ConfigFile! : Folder, "Patroni, with passwords"));
-        }
-
+        var asked = node.Roles.SelectMany(role => s_byRole.GetValueOrDefault(role, [])).Concat(s_everywhere)
+            .Concat(node.Roles.Contains(NodeRole.Postgres) ? ServerFiles.Of(topology).Paths : []);
         var usual = new PathPatterns(asked.Select(path => path.Path));
         return asked.Concat(node.Roles.Select(role => UnitOf(role, topology)).OfType<string>().SelectMany(OwnService))
             .Concat(OfTopology(node, topology).Where(path => !usual.Include(path.Path)))
@@ -251,7 +237,7 @@ public static class ConfigurationPaths
 
     private static string? UnitOf(NodeRole role, DrTopology topology) => role switch
     {
-        NodeRole.Postgres => topology.Patroni?.Unit,
+        NodeRole.Postgres => ServerFiles.Of(topology).Unit,
         NodeRole.Etcd => topology.Etcd?.Unit,
         NodeRole.ZabbixServer => topology.Zabbix?.ServerUnit,
         _ => null,
@@ -269,7 +255,7 @@ public static class ConfigurationPaths
     }
 
     // A unit that an administrator wrote, the drop-ins of a packaged one, and its environment.
-    private static ConfigurationPath[] Service(string name) =>
+    internal static ConfigurationPath[] Service(string name) =>
     [
         Optional($"/etc/systemd/system/{name}.service", $"unit {name}"),
         Optional($"/etc/systemd/system/{name}.service.d", $"unit {name}"),

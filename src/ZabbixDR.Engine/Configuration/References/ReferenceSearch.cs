@@ -69,7 +69,8 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
         var paths = _paths.Where(one => !Usage.IsData(one.Key))
             .Select(one => new ConfigurationPath(one.Key, Optional: true, one.Value)).ToList();
         Usage.Archived.UnionWith(paths.Select(path => path.Path));
-        return new NodeReferences(paths, [], [.. _programs], PreloadedLibraries.In(_lines)) { KeysLeftOut = keys };
+        var libraries = PreloadedLibraries.In(_lines, ServerFiles.Of(topology).IncludesFirst);
+        return new NodeReferences(paths, [], [.. _programs], libraries) { KeysLeftOut = keys };
     }
 
     private async Task FollowServicesAsync(CancellationToken cancellation)

@@ -31,7 +31,8 @@ public sealed record ConfigurationRestoreRequest(
 
     internal override PlanOutline Outline(DrPlan plan)
     {
-        var restarts = plan.Steps.OfType<RestartService>().Select(step => $"{step.Unit} on {step.Node}").ToList();
+        var restarts = plan.Steps.OfType<RestartService>().Where(step => step.Kind != ServiceKind.PostgresReload)
+            .Select(step => $"{step.Unit} on {step.Node}").ToList();
         var downtime = restarts.Count == 0 ? "none" : $"a restart of {string.Join(", ", restarts)}";
         var left = plan.Observed
             .Where(fact => fact.Name.EndsWith(ConfigurationRestorePlan.LeftToRestart, StringComparison.Ordinal));

@@ -1,9 +1,12 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Observation.SingleServer;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Prerequisites;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.Configuration;
@@ -21,6 +24,13 @@ internal sealed record RestartService : NodeStep
         mark "$2"
         """;
 
+    private const string ReloadScript =
+        """
+        set -eu
+        systemctl reload "$1"
+        mark "$2"
+        """;
+
     // Stopping PostgreSQL writes a checkpoint, and starting it replays the WAL since the last one.
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(15);
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
@@ -30,7 +40,15 @@ internal sealed record RestartService : NodeStep
     public new required ServiceKind Kind { get; init; }
     private string Mark => $"{RunJournals.NodeFolder}/{Run}.{Unit}.restarted";
 
-    public static RestartService Plan(INode node, ServiceToRestart service, string run) => new()
+    public static RestartService Plan(INode node, ServiceToRestart service, string run) =>
+        service.Kind != ServiceKind.PostgresReload ? Restart(node, service, run) : Restart(node, service, run) with
+        {
+            What = $"Reload {service.Unit}",
+            Why = "It then reads its rules for logins again. No session ends.",
+            Commands = [$"systemctl reload {service.Unit}"],
+        };
+
+    private static RestartService Restart(INode node, ServiceToRestart service, string run) => new()
     {
         Id = Named("restart", node, service.Unit),
         Node = node.Name,
@@ -42,6 +60,7 @@ internal sealed record RestartService : NodeStep
         Proof = service.Kind switch
         {
             ServiceKind.Etcd => "The member answers a linearizable read.",
+            ServiceKind.Postgres or ServiceKind.PostgresReload => "PostgreSQL accepts writes.",
             ServiceKind.Patroni => "PostgreSQL there receives a stream from the primary.",
             _ => "systemd reports the unit as active.",
         },
@@ -56,7 +75,7 @@ internal sealed record RestartService : NodeStep
         Kind switch
         {
             ServiceKind.Etcd => [new(Node!, NodeRole.Etcd)],
-            ServiceKind.Patroni => [new(Node!, NodeRole.Postgres)],
+            ServiceKind.Patroni or ServiceKind.Postgres => [new(Node!, NodeRole.Postgres)],
             _ => null,
         };
 
@@ -87,6 +106,8 @@ internal sealed record RestartService : NodeStep
             ServiceKind.Etcd => await IsHealthyAsync(Node!, cancellation).ConfigureAwait(false),
             ServiceKind.Patroni =>
                 await PatroniTarget.IsStreamingAsync(Deployment, Seen, cancellation).ConfigureAwait(false),
+            ServiceKind.Postgres or ServiceKind.PostgresReload =>
+                (await ServerState.ReadAsync(Deployment.Postgres, Seen, cancellation).ConfigureAwait(false)).IsWritable,
             _ => true,
         };
         return new StepState(isBack, $"{Unit} was restarted{(isBack ? "" : ", and does not serve yet")}");
@@ -97,7 +118,18 @@ internal sealed record RestartService : NodeStep
         if (await NodeFiles.StatAsync(Seen, Mark, cancellation, user: null).ConfigureAwait(false) is null)
         {
             await RequireOthersAsync(cancellation).ConfigureAwait(false);
-            var restart = AsOwner.Script(Script, Unit, Mark) with { TimeLimit = s_limit, Title = What };
+            if (Kind == ServiceKind.Postgres)
+            {
+                await RestartServer.RunAsync(Deployment, Changed, s_limit, cancellation).ConfigureAwait(false);
+            }
+
+            var script = Kind switch
+            {
+                ServiceKind.Postgres => """mark "$2" """,
+                ServiceKind.PostgresReload => ReloadScript,
+                _ => Script,
+            };
+            var restart = AsOwner.Script(script, Unit, Mark) with { TimeLimit = s_limit, Title = What };
             await Changed.RunAsync(restart, cancellation).ConfigureAwait(false);
         }
 
@@ -119,6 +151,11 @@ internal sealed record RestartService : NodeStep
             }
         }
 
+        if (Kind is ServiceKind.Postgres or ServiceKind.PostgresReload)
+        {
+            await RequireStartableAsync(cancellation).ConfigureAwait(false);
+        }
+
         if (Kind == ServiceKind.Patroni)
         {
             var cluster = await Deployment.Patroni.GetClusterAsync(cancellation).ConfigureAwait(false);
@@ -127,6 +164,22 @@ internal sealed record RestartService : NodeStep
             {
                 throw PatroniLeaderAtRisk(isLeader: leader?.Node.Name == Node);
             }
+        }
+    }
+
+    // The server still runs. A restored file may not fit it any more, for example after an upgrade.
+    private async Task RequireStartableAsync(CancellationToken cancellation)
+    {
+        var instance = await ServerInstance.Reader(Deployment, Seen)!(cancellation).ConfigureAwait(false);
+        try
+        {
+            await (instance.Objection is { } objection
+                ? throw objection
+                : new ServerStartNeeded(Node!).TryAsync(Deployment, cancellation)).ConfigureAwait(false);
+        }
+        catch (DrException failure) when (failure.Kind == DrErrorKind.Precondition)
+        {
+            throw ServerRestartRefused(failure.Finding);
         }
     }
 
@@ -141,6 +194,14 @@ internal sealed record RestartService : NodeStep
         $"Restarting {Unit}",
         $"only {healthy} of the other members are healthy, and etcd needs {(members / 2) + 1} of {members}",
         "The member was not restarted. Check Test-EtcdEndpoint.");
+
+    /// <error>PostgreSQL was not restarted, because it might not come up with the restored files.</error>
+    private DrException ServerRestartRefused(string finding) => DrException.Of(
+        DrErrorKind.Precondition,
+        Node,
+        $"Putting the restored files into effect for {Unit}",
+        finding,
+        "The files are in place, but PostgreSQL still runs with its former settings. Correct the cause.");
 
     /// <error>Patroni was not restarted, because no other server would accept writes.</error>
     private DrException PatroniLeaderAtRisk(bool isLeader) => DrException.Of(

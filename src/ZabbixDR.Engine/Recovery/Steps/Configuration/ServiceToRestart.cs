@@ -62,7 +62,7 @@ internal sealed partial record ServiceToRestart(string Unit, ServiceKind Kind)
     {
         var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
         var names = new NodePaths(deployment.Topology, platform);
-        var units = Of(node.Definition, names, paths);
+        var units = Of(node.Definition, deployment.Topology, platform, paths);
         if (units.Count == 0)
         {
             return [];
@@ -83,32 +83,54 @@ internal sealed partial record ServiceToRestart(string Unit, ServiceKind Kind)
                 return ServiceKind.Etcd;
             }
 
-            return unit == names.PatroniUnit ? ServiceKind.Patroni : ServiceKind.Other;
+            return unit == UnitName(names.DatabaseUnit)
+                ? KindOfDatabase(deployment.Topology, platform, paths)
+                : ServiceKind.Other;
         }
     }
 
-    /// <summary>Reads which units run, or would at the next start of the host.</summary>
+    /// <summary>A single server has no standby to take over, so it is only reloaded where that is enough.</summary>
+    internal static ServiceKind KindOfDatabase(DrTopology topology, PlatformLayout platform, IEnumerable<string> paths)
+    {
+        var server = new DrTopologyNode("", "", "", null, [NodeRole.Postgres]);
+        var others = paths.Where(path => UnixPath.Name(path) is not ("pg_hba.conf" or "pg_ident.conf"));
+        var needsStart = Of(server, topology, platform, [.. others]).Contains(topology.Layout().Unit(platform));
+        return topology.Layout().Choose(
+            cluster: ServiceKind.Patroni, singleServer: needsStart ? ServiceKind.Postgres : ServiceKind.PostgresReload);
+    }
+
+    /// <summary>
+    /// Reads which units run, or would at the next start of the host. Debian enables PostgreSQL's at each boot.
+    /// </summary>
     internal static IEnumerable<(string Name, bool IsRunning)> InUse(IEnumerable<UnitProperties> shown)
     {
         var units =
             from unit in shown
             let isRunning = unit["ActiveState"] is "active" or "activating" or "reloading"
-            where isRunning || unit["UnitFileState"] == "enabled"
+            where isRunning || unit["UnitFileState"] is "enabled" or "enabled-runtime"
             select (Name: unit["Id"], isRunning);
         return units.Distinct().OrderBy(unit => unit.Name, StringComparer.Ordinal);
     }
 
     /// <summary>Lists the services that use the paths, whether they exist or not.</summary>
-    internal static IReadOnlyList<string> Of(DrTopologyNode node, NodePaths units, IReadOnlyList<string> paths)
+    internal static IReadOnlyList<string> Of(
+        DrTopologyNode node, DrTopology topology, PlatformLayout platform, IReadOnlyList<string> paths)
     {
+        var (units, database) = (new NodePaths(topology, platform), ServerFiles.Of(topology));
+        var ofPatroni = topology.Layout().Choose<string[]>(["/etc/patroni", units.PatroniConfigFile], []);
         (NodeRole Role, string Unit, string[] Files)[] servers =
         [
-            (NodeRole.Postgres, units.PatroniUnit, ["/etc/patroni", units.PatroniConfigFile]),
+            (NodeRole.Postgres, units.DatabaseUnit, ofPatroni),
             (NodeRole.Etcd, units.EtcdUnit, ["/etc/etcd", "/etc/default/etcd"]),
             (NodeRole.ZabbixServer, units.ZabbixServerUnit,
                 [$"{Zabbix}zabbix_server", units.ZabbixServerConfigFile, "/etc/sysconfig/zabbix-server"]),
         ];
         var found = new SortedSet<string>(StringComparer.Ordinal);
+        if (node.Roles.Contains(NodeRole.Postgres) && paths.Any(database.OwnSettings.Include))
+        {
+            found.Add(units.DatabaseUnit);
+        }
+
         foreach (var path in paths)
         {
             found.UnionWith(servers.Where(server => node.Roles.Contains(server.Role)
@@ -116,7 +138,9 @@ internal sealed partial record ServiceToRestart(string Unit, ServiceKind Kind)
                 .Select(server => server.Unit));
             if (OwnUnit().Match(path) is { Success: true } unit)
             {
-                found.Add(unit.Groups[1].Value);
+                // systemd has no state for a template, such as postgresql@.service, and cannot restart it.
+                var isOfDatabase = unit.Groups[1].Value == CompanionService.FileOf(UnitName(units.DatabaseUnit));
+                found.Add(isOfDatabase ? units.DatabaseUnit : unit.Groups[1].Value);
             }
 
             if (Options().Match(path) is { Success: true } options)
@@ -134,6 +158,9 @@ internal sealed partial record ServiceToRestart(string Unit, ServiceKind Kind)
 
         return [.. found];
     }
+
+    private static string UnitName(string unit) =>
+        unit.EndsWith(".service", StringComparison.Ordinal) ? unit : $"{unit}.service";
 
     // A file that belongs to no program alone, such as a certificate, may be used by all.
     private static IEnumerable<string> ZabbixUnits(string name, DrTopologyNode node, NodePaths units)
@@ -168,4 +195,10 @@ internal enum ServiceKind
 
     /// <summary>Another server must be the primary.</summary>
     Patroni,
+
+    /// <summary>A single server must be able to read its configuration.</summary>
+    Postgres,
+
+    /// <summary>The same, and a reload takes the place of the restart.</summary>
+    PostgresReload,
 }

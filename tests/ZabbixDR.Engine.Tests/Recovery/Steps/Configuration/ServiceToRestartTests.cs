@@ -62,8 +62,8 @@ public sealed class ServiceToRestartTests
     public void A_service_restarts_for_the_files_that_it_reads_at_its_start(NodeRole role, string path, string units)
     {
         var node = new DrTopologyNode("node", "A", "node.invalid", null, [role]);
-        var paths = new NodePaths(SimulatedTopology.Of with { Patroni = null, Etcd = null }, PlatformLayout.Debian);
+        var topology = SimulatedTopology.Of with { Patroni = null, Etcd = null };
 
-        Assert.Equal(units, string.Join(' ', ServiceToRestart.Of(node, paths, [path])));
+        Assert.Equal(units, string.Join(' ', ServiceToRestart.Of(node, topology, PlatformLayout.Debian, [path])));
     }
 }
