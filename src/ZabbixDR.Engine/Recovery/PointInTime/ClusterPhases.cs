@@ -32,6 +32,8 @@ internal sealed class ClusterPhases(DeploymentSession deployment, PointInTimeRec
     protected override bool CommitsNeedStandby => IsConfigurationLost
         || PatroniWords.IsTrue(JsonNode.Parse(Recovery.Configuration.Json)?["synchronous_mode_strict"]?.ToString());
 
+    protected override IEnumerable<INode> PatroniNodes => Recovery.Servers.Select(server => server.Node);
+
     private string EtcdMember => Recovery.EtcdMember!;
 
     private VerifyNoOtherLeader NoOtherLeader => Recovery.NoOtherLeader!;

@@ -46,6 +46,9 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
     /// <summary>Whether Zabbix can write only once a standby streams.</summary>
     protected virtual bool CommitsNeedStandby => false;
 
+    /// <summary>The nodes whose patroni.yml has passwords of database roles.</summary>
+    protected virtual IEnumerable<INode> PatroniNodes => [];
+
     protected PointInTimeRequest Request => recovery.Request;
 
     protected ServerToRecover Target => recovery.Target;
@@ -193,8 +196,10 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
 
     protected virtual DrPlanStep? AfterStart() => null;
 
-    protected IEnumerable<FenceUnit> FenceZabbix() =>
-        recovery.Zabbix.Select(one => Fence(one.Node, one.Unit, ZabbixWouldWrite));
+    // At its stop, Zabbix writes its cache into the database. Without one it tries forever, and must be killed.
+    protected IEnumerable<FenceUnit> FenceZabbix() => recovery.Zabbix
+        .Select(one => Fence(one.Node, one.Unit, ZabbixWouldWrite))
+        .Select(fence => Primary is null ? fence.OrKill() : fence);
 
     protected FenceUnit Fence(INode node, string unit, string why) => FenceUnit.Plan(
         node,
@@ -207,8 +212,8 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
     protected StopLeftoverServer StopLeftover(ServerToRecover server, string why) =>
         StopLeftoverServer.Plan(server.Node, server.DataDirectory, server.BinDirectory, Postgres.User, why);
 
-    private SetServicePasswords SetPasswordsOfFiles() => SetServicePasswords.Plan(
-        Target.Node, _copy, recovery.Servers.Select(one => one.Node), recovery.Zabbix.Select(one => one.Node));
+    private SetServicePasswords SetPasswordsOfFiles() =>
+        SetServicePasswords.Plan(Target.Node, _copy, PatroniNodes, recovery.Zabbix.Select(one => one.Node));
 
     private IReadOnlyList<string> RestoreCommand(bool withLinks) => deployment.PgBackRest.RestoreOn(Target.Node)
         .RestoreSet(Set, Request.Target, recovery.Path.Timeline, _copy.DataDirectory, withLinks);
