@@ -70,9 +70,13 @@
           <xsl:call-template name="label"/> + ': ' + <xsl:call-template name="value"/>) + "`n`n" +
         </xsl:for-each>
         <xsl:value-of select="$screen"/>Header($Host, @(<xsl:call-template name="widths"/>), @(
-        <xsl:for-each select=".//TableColumnHeader"><xsl:call-template name="label"/>; </xsl:for-each>)) + "`n" }) +
+        <xsl:for-each select=".//TableColumnHeader">
+          <xsl:call-template name="column"/><xsl:call-template name="label"/> };
+        </xsl:for-each>)) + "`n" }) +
         <xsl:value-of select="$screen"/>Row($Host, @(<xsl:call-template name="widths"/>), @(
-        <xsl:for-each select=".//TableColumnItem"><xsl:call-template name="value"/>; </xsl:for-each>))
+        <xsl:for-each select=".//TableColumnItem">
+          <xsl:call-template name="column"/><xsl:call-template name="value"/> };
+        </xsl:for-each>))
       </xsl:with-param>
     </xsl:call-template>
   </xsl:template>
@@ -123,9 +127,18 @@
 
   <xsl:template name="widths">
     <xsl:for-each select=".//TableColumnHeader">
+      <xsl:call-template name="column"/>
       <xsl:if test="Alignment = 'Right'">-</xsl:if>
-      <xsl:value-of select="concat(sum(Width), '; ')"/>
+      <xsl:value-of select="concat(sum(Width), ' }; ')"/>
     </xsl:for-each>
+  </xsl:template>
+
+  <!-- Opens the block of a column. The results of a single server have an empty site, and get no column for it. -->
+  <xsl:template name="column">
+    <xsl:choose>
+      <xsl:when test="Label = 'Site' or PropertyName = 'Site'">if ($_.Site -cne '') { </xsl:when>
+      <xsl:otherwise>if ($true) { </xsl:otherwise>
+    </xsl:choose>
   </xsl:template>
 
   <xsl:template name="label">"<xsl:value-of select="Label|PropertyName[not(../Label)]"/>"</xsl:template>

@@ -14,7 +14,7 @@ public static class CheckRun
         ReadinessAsync(deployment, ReadinessChecks.Ids, CheckThresholds.Of(deployment.Topology), cancellation);
 
     /// <summary>
-    /// Runs readiness checks in parallel. The results have the order of <see cref="ReadinessChecks.Ids"/>. A check that
+    /// Runs readiness checks in parallel. The results have the order of <see cref="ReadinessChecks.Of"/>. A check that
     /// could not be done is an Error: it is never left out. Accepted findings are marked, and so are the warnings that
     /// count as failures.
     /// </summary>
@@ -53,7 +53,8 @@ public static class CheckRun
         CheckThresholds thresholds,
         [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var scope = new CheckScope(deployment, thresholds, CheckScope.PartsOf(ids), cancellation);
+        var parts = CheckScope.PartsOf(deployment.Topology, ids);
+        var scope = new CheckScope(deployment, thresholds, parts, cancellation);
         await using (scope.ConfigureAwait(false))
         {
             await foreach (var result in ResultsAsync(scope, ids, cancellation).ConfigureAwait(false))
@@ -67,8 +68,8 @@ public static class CheckRun
         CheckScope scope, IReadOnlyCollection<string> ids, [EnumeratorCancellation] CancellationToken cancellation)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var context = scope.Context;
-        var checks = ReadinessChecks.With(ids).Select(check => RecordedCheck.For(check, context.Deployment.Topology));
+        var (context, topology) = (scope.Context, scope.Context.Deployment.Topology);
+        var checks = ReadinessChecks.With(topology, ids).Select(check => RecordedCheck.For(check, topology));
         var running = scope.Start(() => checks.Select(check => RunAsync(check, context, stop.Token)).ToList());
         try
         {

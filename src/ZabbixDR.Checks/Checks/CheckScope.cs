@@ -20,8 +20,8 @@ internal sealed class CheckScope : IAsyncDisposable
     public CheckContext Context { get; }
 
     /// <summary>The parts of the state that some readiness checks need.</summary>
-    public static StateParts PartsOf(IReadOnlyCollection<string> ids) =>
-        ReadinessChecks.With(ids).Aggregate(StateParts.None, (all, check) => all | check.Parts);
+    public static StateParts PartsOf(DrTopology topology, IReadOnlyCollection<string> ids) =>
+        ReadinessChecks.With(topology, ids).Aggregate(StateParts.None, (all, check) => all | check.Parts);
 
     /// <inheritdoc cref="SharedReads.Start"/>
     public T Start<T>(Func<T> start) => _shared.Start(start);

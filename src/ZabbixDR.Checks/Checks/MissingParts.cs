@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Topology;
+
 namespace ZabbixDR.Engine.Checks;
 
 /// <summary>
@@ -6,23 +8,18 @@ namespace ZabbixDR.Engine.Checks;
 /// </summary>
 internal static class MissingParts
 {
-    private static readonly Part[] s_parts =
+    private static readonly Part[] s_ofSingleServer = [.. OfAnyLayout(LayoutAdvice.SingleServer)];
+
+    private static readonly Part[] s_ofCluster =
     [
         new(
             ["cluster.primary"],
             topology => !Has(topology, NodeRole.Postgres),
             "node with the role postgres",
             "Zabbix's database is neither checked nor backed up",
-            "Add the PostgreSQL nodes to the topology file, and connect again. A Zabbix on MySQL, MariaDB or Oracle, "
-                + "and PostgreSQL without Patroni, are not supported."),
-        new(
-            ["backup.exists", "recovery.point-in-time", "stanza"],
-            topology => topology.PgBackRest is null,
-            "section pgbackrest",
-            "there is no backup from which ZabbixDR could recover the database",
-            "Add the section pgbackrest with a stanza and a repository, and connect again. If pgBackRest is not set "
-                + "up yet, run Install-PgBackRestConfiguration, Initialize-PgBackRestStanza -SkipCheck, "
-                + "Enable-PgWalArchiving -Restart -Switchover and Invoke-PgBackRestBackup Full."),
+            "Add the PostgreSQL nodes to the topology file, and connect again. A Zabbix on MySQL, MariaDB or Oracle "
+            + "is not supported."),
+        .. OfAnyLayout(LayoutAdvice.Cluster),
         new(
             ["etcd.endpoints", "recovery.point-in-time", "recovery.failover"],
             topology => !Has(topology, NodeRole.Etcd),
@@ -37,18 +34,6 @@ internal static class MissingParts
             "no snapshot of etcd is kept",
             "Set it, connect again, and run Save-EtcdSnapshot and Install-DrSchedule."),
         new(
-            ["configuration.age", "recovery.rebuild"],
-            topology => topology.Configuration is null,
-            "section configuration",
-            "no archive is kept from which a lost host could be rebuilt",
-            "Set configuration.directory, connect again, and run Backup-DrConfiguration and Install-DrSchedule."),
-        new(
-            ["zabbix.servers"],
-            topology => !Has(topology, NodeRole.ZabbixServer),
-            "node with the role zabbix-server",
-            "Zabbix is not checked, and no recovery stops or starts it",
-            "Add the Zabbix servers to the topology file, and connect again."),
-        new(
             ["recovery.failover"],
             topology => topology.NodesWith(NodeRole.Postgres).DistinctBy(node => node.Site).Count() == 1,
             "PostgreSQL server at a second site",
@@ -60,9 +45,11 @@ internal static class MissingParts
     /// <summary>The result of a check whose subject is missing; null if the check itself decides.</summary>
     public static DrCheck? FindingOf(string id, DrTopology topology)
     {
+        var parts = topology.Layout().Choose(s_ofCluster, s_ofSingleServer);
+
         // A file with only helper nodes describes no service that could be lost.
         if (!Has(topology, NodeRole.Postgres, NodeRole.Etcd, NodeRole.ZabbixServer)
-            || Array.Find(s_parts, one => one.Checks.Contains(id) && one.IsMissing(topology)) is not { } part)
+            || Array.Find(parts, one => one.Checks.Contains(id) && one.IsMissing(topology)) is not { } part)
         {
             return null;
         }
@@ -71,6 +58,30 @@ internal static class MissingParts
         var remedy = $"{part.Remedy} If this is intended, accept the finding in readiness.accepted.";
         return Verdict.Fail(null, part.Name, "none", finding, remedy) with { Id = id, Status = part.Status };
     }
+
+    private static IEnumerable<Part> OfAnyLayout(LayoutAdvice advice) =>
+    [
+        new(
+            ["backup.exists", "recovery.point-in-time", "stanza"],
+            topology => topology.PgBackRest is null,
+            "section pgbackrest",
+            "there is no backup from which ZabbixDR could recover the database",
+            "Add the section pgbackrest with a stanza and a repository, and connect again. If pgBackRest is not set "
+                + "up yet, run Install-PgBackRestConfiguration, Initialize-PgBackRestStanza -SkipCheck, "
+                + $"{advice.ArchivingWithRestart} and Invoke-PgBackRestBackup Full."),
+        new(
+            ["configuration.age", "recovery.rebuild"],
+            topology => topology.Configuration is null,
+            "section configuration",
+            "no archive is kept from which a lost host could be rebuilt",
+            "Set configuration.directory, connect again, and run Backup-DrConfiguration and Install-DrSchedule."),
+        new(
+            ["zabbix.servers"],
+            topology => !Has(topology, NodeRole.ZabbixServer),
+            "node with the role zabbix-server",
+            "Zabbix is not checked, and no recovery stops or starts it",
+            "Add the Zabbix servers to the topology file, and connect again."),
+    ];
 
     private static bool Has(DrTopology topology, params NodeRole[] roles) =>
         roles.SelectMany(topology.NodesWith).Any();

@@ -15,7 +15,8 @@ public static class NodeReadiness
 
     /// <summary>All checks with what they verify and try, for the manual.</summary>
     public static IEnumerable<(string Id, string Title, string Tries)> Titles =>
-        With(Enum.GetValues<DrRightsProfile>()).Select(check => (check.Id, check.Title, check.Tries))
+        With(Enum.GetValues<DrRightsProfile>(), LayoutAdvice.Cluster)
+            .Select(check => (check.Id, check.Title, check.Tries))
             .Prepend((ReachableId, ReachableTitle, "Logs in to each node, and runs a command."));
 
     /// <summary>Runs all checks on the nodes. The results have the order of the nodes.</summary>
@@ -34,7 +35,7 @@ public static class NodeReadiness
         [EnumeratorCancellation] CancellationToken cancellation)
     {
         var context = new CheckContext(deployment, thresholds, cancellation);
-        var checks = With(profiles);
+        var checks = With(profiles, LayoutAdvice.Of(deployment.Topology));
         var outcomes = nodes.ForEachAsync(
             (node, stop) => CheckAsync(context, node, checks, stop), throttleLimit, cancellation);
         await foreach (var outcome in outcomes.ConfigureAwait(false))
@@ -47,12 +48,12 @@ public static class NodeReadiness
         }
     }
 
-    private static NodeCheck[] With(IEnumerable<DrRightsProfile> profiles) =>
+    private static NodeCheck[] With(IEnumerable<DrRightsProfile> profiles, LayoutAdvice advice) =>
     [
         new NodeLogin(),
         new NodeMachine(),
         new NodeClockSkew(),
-        new NodeProgramsPresent(),
+        new NodeProgramsPresent(advice),
         new NodeDiskSpace(),
         .. profiles.Select(profile => new NodeRights(profile)),
     ];

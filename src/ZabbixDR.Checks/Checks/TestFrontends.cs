@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Checks;
@@ -18,7 +19,7 @@ public static class TestFrontends
     {
         ArgumentNullException.ThrowIfNull(topology);
         var frontends = topology.Sites.Select(site => site.Frontend).OfType<Uri>().ToList();
-        return frontends.Count > 0 ? frontends : throw FrontendsUnknown(topology.Path);
+        return frontends.Count > 0 ? frontends : throw FrontendsUnknown(topology);
     }
 
     /// <summary>Tests all frontends at the same time.</summary>
@@ -89,7 +90,7 @@ public static class TestFrontends
 
         return new ZabbixFrontend
         {
-            Site = topology.Sites.FirstOrDefault(site => site.Frontend == uri)?.Name,
+            Site = topology.ShownSite(topology.Sites.FirstOrDefault(site => site.Frontend == uri)?.Name),
             Uri = uri,
             Works = reason is null,
             Version = version?.ToString(),
@@ -99,12 +100,12 @@ public static class TestFrontends
     }
 
     /// <error>The topology names no Zabbix frontend, and -Uri is missing.</error>
-    private static DrException FrontendsUnknown(string file) => DrException.Of(
+    private static DrException FrontendsUnknown(DrTopology topology) => DrException.Of(
         DrErrorKind.Precondition,
         null,
         "Looking for the frontends",
-        $"{file} names none",
-        "Set sites.SITE.frontend in the topology file, or give -Uri.");
+        $"{topology.Path} names none",
+        $"Set {LayoutAdvice.Of(topology).FrontendKey} in the topology file, or give -Uri.");
 
     /// <error>There is neither a credential nor an API token for the frontend.</error>
     private static DrException FrontendLoginMissing() => DrException.Of(

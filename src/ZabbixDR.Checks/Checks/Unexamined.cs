@@ -8,7 +8,9 @@ internal static class Unexamined
     /// <summary>The row of a check that needs the primary's facts, where the state does not have them.</summary>
     public static DrCheck Primary(DeploymentState state, string? expected)
     {
-        var finding = $"none of {string.Join(", ", state.Servers)} answers as the only primary";
+        var finding = state.Servers is [var only]
+            ? $"PostgreSQL on {only} {only.Postgres.Evidence}"
+            : $"none of {string.Join(", ", state.Servers)} answers as the only primary";
         return state.Primary?.Postgres.Failure is { } failure
             ? Verdict.Unknown(failure, expected)
             : Verdict.Unknown(null, finding, "Get-DrScenario tells what has happened.") with { Expected = expected };

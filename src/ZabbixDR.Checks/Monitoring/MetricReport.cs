@@ -9,9 +9,10 @@ namespace ZabbixDR.Engine.Monitoring;
 /// </summary>
 public sealed class MetricReport
 {
-    internal MetricReport(string deployment, IReadOnlyList<DrCheck> results)
+    internal MetricReport(DrTopology topology, IReadOnlyList<DrCheck> results)
     {
-        if (results.FirstOrDefault(result => !ReadinessChecks.Ids.Contains(result.Id)) is { } other)
+        AllChecks = ReadinessChecks.Of(topology);
+        if (results.FirstOrDefault(result => AllChecks.All(check => check.Id != result.Id)) is { } other)
         {
             throw MetricNotOfReadiness(other.Id);
         }
@@ -19,13 +20,13 @@ public sealed class MetricReport
         var checks = results.GroupBy(result => result.Id)
             .Select(own => (Metric: CheckMetric.Of(own.Key, own), IsWhole: ReadinessSummary.IsWhole([.. own])))
             .ToList();
-        Deployment = deployment;
+        Deployment = topology.Name;
         Checks =
         [
             .. checks.Where(check => check.IsWhole || check.Metric.Status is CheckStatus.Fail or CheckStatus.Error)
                 .Select(check => check.Metric),
         ];
-        Summary = checks.Count(check => check.IsWhole) == ReadinessChecks.Ids.Count
+        Summary = checks.Count(check => check.IsWhole) == AllChecks.Count
             ? ReadinessSummary.Of(results)
             : null;
     }
@@ -33,10 +34,13 @@ public sealed class MetricReport
     /// <summary>What a filtered pipeline means for the receivers; null if it had all results.</summary>
     public string? Warning => Summary is not null
         ? null
-        : $"The pipeline has only a part of the results. {Checks.Count} of {ReadinessChecks.Ids.Count} checks are "
+        : $"The pipeline has only a part of the results. {Checks.Count} of {AllChecks.Count} checks are "
             + "updated. The others, the verdict and the time of the last run stay as they were.";
 
     internal string Deployment { get; }
+
+    /// <summary>The checks of the deployment, whatever the pipeline had.</summary>
+    internal IReadOnlyList<IReadinessCheck> AllChecks { get; }
 
     internal IReadOnlyList<CheckMetric> Checks { get; }
 
@@ -51,7 +55,7 @@ public sealed class MetricReport
     public static async Task<MetricReport> OfAsync(
         DeploymentSession deployment, IReadOnlyList<DrCheck> results, CancellationToken cancellation)
     {
-        var report = new MetricReport(deployment.Topology.Name, results);
+        var report = new MetricReport(deployment.Topology, results);
         return report.Summary is null
             ? report
             : report.With(await ReadMeasurements.RunAsync(deployment, cancellation).ConfigureAwait(false));

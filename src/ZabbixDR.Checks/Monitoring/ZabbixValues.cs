@@ -11,7 +11,7 @@ internal static class ZabbixValues
     /// <summary>The values of the discovery rules. They list all that exists, whatever the pipeline had.</summary>
     public static IEnumerable<SenderValue> Discovery(MetricReport report)
     {
-        yield return Rule("checks", ReadinessChecks.Titles.Select(one => Row(("ID", one.Id), ("TITLE", one.Title))));
+        yield return Rule("checks", report.AllChecks.Select(one => Row(("ID", one.Id), ("TITLE", one.Title))));
         if (report.Measurements is { } measured)
         {
             yield return Rule("jobs", measured.Jobs.Select(job => Row(("JOB", job.Name), ("NODE", job.Node))));

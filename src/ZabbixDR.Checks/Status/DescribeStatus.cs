@@ -1,5 +1,7 @@
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Promotion;
+using ZabbixDR.Engine.Status.SingleServer;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -37,6 +39,8 @@ internal static class DescribeStatus
             ZabbixNodes = state.Zabbix.Reports.ToArray(),
             IsZabbixUnknown = state.Zabbix.Source is null,
             Proxies = (state.Zabbix.Source?.Proxies.Value ?? []).ToArray(),
+            IsSingleServer = state.Topology.Layout().Choose(cluster: false, singleServer: true),
+            LossWithHost = ServerSituation.LossWithHost(state),
             LossBytes = losses.Min(one => one.Loss.Bytes),
             ArchiveAge = archiver?.ObservedAt - archiver?.LastArchivedTime,
             Backup = backup,
@@ -58,6 +62,7 @@ internal static class DescribeStatus
         [
             etcd is null ? null : Named("etcd", ServiceText.Of(state, etcd)),
             member is null ? null : ServiceText.Of(member, isSafe, state.IsFollowing(server!)),
+            server is null || server.Instance == default ? null : ServiceText.Of(server),
             isForeign ? "member of another Patroni cluster" : null,
             state.Zabbix.ReportOf(node) is { } report ? Named("Zabbix", ServiceText.Of(report)) : null,
             DescribeBare(state, node),
@@ -118,7 +123,7 @@ internal static class DescribeStatus
     private static DrNodeStatus Describe(DeploymentState state, NodeReading reading) => new()
     {
         Name = reading.Name,
-        Site = reading.Site,
+        Site = state.Topology.ShownSite(reading.Site),
         Address = reading.Node.Address,
         Roles = reading.Node.Roles,
         State = reading.State,

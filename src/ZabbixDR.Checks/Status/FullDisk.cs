@@ -57,7 +57,7 @@ internal static class FullDisk
     public static string? RemedyOf(DeploymentState state, string node) => Causes.RemedyOf(FaultKind.DiskFull, node)
         + (state.Node(node).KeptData is [] ? null : " Remove-PgKeptData deletes kept data that you no longer need.");
 
-    private static ScenarioDraft Of(Situation now, string node, string title)
+    public static ScenarioDraft Of(Situation now, string node, string title)
     {
         var state = now.State;
         var disk = NodeDisks.FindFull(state, node)!;

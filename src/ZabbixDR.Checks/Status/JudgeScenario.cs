@@ -1,5 +1,7 @@
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Status.SingleServer;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -72,14 +74,53 @@ public static class JudgeScenario
         NotProven,
     ];
 
+    private static readonly Func<Situation, ScenarioDraft?>[] s_outagesOfSingleServer =
+    [
+        LostJumpHost.HidesServer,
+        UnfinishedRun.Judge,
+        LostHost.DoesNotAnswer,
+        LostService.Suspended,
+        OtherServer.Evaluate,
+        NotKnown,
+        BlockedServices.Judge,
+        LostHost.LacksDatabase,
+        StoppedServer.Evaluate,
+        FullDisk.StopsDatabase,
+        StoppedServer.WaitsForStandby,
+    ];
+
+    private static readonly Func<Situation, ScenarioDraft?>[] s_faultsOfSingleServer =
+    [
+        LostZabbix.StopsMonitoring,
+        FullDisk.OnAnyNode,
+        LostBackups.HoldUpStandby,
+        NoFreeConnection,
+        LostJumpHost.Evaluate,
+        LostPart.NewHosts,
+        LostPart.Hosts,
+        LostCompanion.Evaluate,
+        LostZabbix.Evaluate,
+        LostService.Looping,
+        DamagedPages.Evaluate,
+        LostBackups.Judge,
+        WrongClock.Evaluate,
+        BlockedBackups.OfLabel,
+        BlockedBackups.StillDue,
+        OutsideTopology.Evaluate,
+        LostCompanion.NotKnown,
+        NotProven,
+    ];
+
     /// <summary>Judges a state.</summary>
     public static DrScenario Of(DeploymentState state) => Draft(state).Render(state.At);
 
     private static ScenarioDraft Draft(DeploymentState state)
     {
-        var now = new Situation(state);
-        var scenario = FirstOf(s_outages)
-            ?? (FirstOf(s_faults) is { } fault ? LostZabbix.NameOutageFirst(now, fault) : Healthy(now));
+        var (now, outages, faults) = state.Topology.Layout().Choose(
+            cluster: (new Situation(state), s_outages, s_faults),
+            singleServer: (new ServerSituation(state) as Situation, s_outagesOfSingleServer, s_faultsOfSingleServer));
+        var scenario = FirstOf(outages)
+            ?? (FirstOf(faults) is { } fault ? LostZabbix.NameOutageFirst(now, fault) : Healthy(now));
         scenario = BlockedServices.WithoutBlockedStart(now, scenario);
         scenario = BlockedBackups.WithoutRefusedBackup(now, scenario);
         return state.Topology.Postgres?.MonitorUser is null || scenario.IsHealthy
@@ -224,6 +265,8 @@ public static class JudgeScenario
             .. state.Nodes.SelectMany(node => node.Unread).Where(failure => failure.IsUnanswered || !IsObserver(state)),
             .. state.Nodes.Select(node => node.Companions.Unknown),
             state.Readings.Collection.Unknown,
+            state.Readings.Storage.Unknown,
+            .. state.Servers.Select(server => server.Instance.Unknown),
             state.Readings.BackupHistory.Unknown,
             state.Readings.DueBackups.Unknown,
             .. state.Leftovers.Failures,

@@ -11,7 +11,6 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>Every service runs, but the database could not be recovered from its backups.</summary>
 internal static class LostBackups
 {
-    private const string Loss = "with every server, all that the repository does not have";
     private const int MostAtOnce = 256;
     private static readonly AdvisedCommand s_diagnose = NextCommand.Diagnose;
     private static readonly TimeSpan s_reading = TimeSpan.FromSeconds(40);
@@ -30,8 +29,12 @@ internal static class LostBackups
             }
             : Stopped(now) ?? OfOtherDatabase(now);
 
+    private static string Loss(Situation now) => now.State.Readings.Storage.Value is { IsLostWithHost: true }
+        ? now.LossNow()
+        : $"with {now.Wording.AllServers}, all that the repository does not have";
+
     private static ScenarioDraft? Stopped(Situation now) =>
-        StoppedPgBackRest.Before(now.State, now.Scenario("", "nothing", Loss));
+        StoppedPgBackRest.Before(now.State, now.Scenario("", "nothing", Loss(now)));
 
     /// <summary>
     /// The stanza has not followed a major upgrade, or the return from one. This comes before the standbys: Patroni
@@ -49,7 +52,7 @@ internal static class LostBackups
             .Select(history => history.MaxBy(one => one.Id)!);
         return newest.All(one => one.SystemIdentifier == status.SystemIdentifier)
             ? null
-            : now.Scenario("The repository belongs to another database", "nothing", Loss) with
+            : now.Scenario("The repository belongs to another database", "nothing", Loss(now)) with
             {
                 Cause = NameCause(state, primary, DescribeStatus.BackupFailure(state)),
                 Decision = "Make sure that PostgreSQL was upgraded, and that this is its repository. Add -Force if "
@@ -86,7 +89,7 @@ internal static class LostBackups
             { ArchiveMode: PgArchiveMode.Off } => Of(
                 "WAL is not archived: archive_mode is off",
                 "Choose a time for a restart of PostgreSQL.",
-                new CmdletCall("Enable-PgWalArchiving").With("Restart").With("Switchover")),
+                now.Wording.ArchivingWithRestart),
             _ when state.Readings.Unmounted is [var (node, repository), ..] => Of(
                 $"Repository {repository.Number} is not mounted on {node}",
                 Replace(state, [repository]),
@@ -125,7 +128,7 @@ internal static class LostBackups
             _ when content.LastResortOf(facts.Status.SystemIdentifier) is { } kept =>
                 Of("There is no usable backup within the retention", null, NextCommand.FullBackup) with
                 {
-                    Loses = $"with every server, {LostData.LossAfter(kept)}",
+                    Loses = $"with {now.Wording.AllServers}, {LostData.LossAfter(kept)}",
                 },
             _ when !content.UsableBackupsOf(facts.Status.SystemIdentifier).Any() =>
                 Of("There is no usable backup: each has damaged pages", null, NextCommand.FullBackup),
@@ -140,7 +143,7 @@ internal static class LostBackups
             ClockSkew.NewestFirst(sets, set => set.StoppedAt, state.PrimaryTime).First();
 
         ScenarioDraft Of(string title, string? decision, AdvisedCommand next) =>
-            now.Scenario(title, "nothing", Loss) with
+            now.Scenario(title, "nothing", Loss(now)) with
             {
                 Cause = NameCause(state, primary, DescribeStatus.BackupFailure(state)),
                 Decision = decision,

@@ -89,7 +89,7 @@ internal static class LostCompanion
         var units = string.Join(", ", node.Companions.Value!.LostWithoutArchive);
         return now.Scenario($"{node} has lost {units}, and no archive here has them", "nothing", now.LossNow()) with
         {
-            Decision = "Find an older copy, and give its Location to -ArchivePath of Restore-DrSite. "
+            Decision = $"Find an older copy, and give its Location to -ArchivePath of {now.Wording.HostRebuild}. "
                 + "Or set the services up by hand.",
             Next = s_listArchives,
             Note = IfRemoved([node]),

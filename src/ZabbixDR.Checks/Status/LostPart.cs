@@ -37,7 +37,7 @@ internal static class LostPart
         };
     }
 
-    private static ScenarioDraft? Hosts(Situation now)
+    public static ScenarioDraft? Hosts(Situation now)
     {
         if (now.State.Nodes.FirstOrDefault(one => one.State != NodeState.Reachable) is not { } node)
         {

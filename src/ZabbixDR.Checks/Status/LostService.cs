@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Runs.Waits;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -32,10 +33,10 @@ internal static class LostService
         var loses = (isReplaced, state.Primary) switch
         {
             (true, _) => $"nothing that {leader} has",
-            (_, null) => "nothing if it continues before Patroni promotes another server",
+            (_, null) => now.LossWhileHanging,
             _ => now.LossNow(),
         };
-        var scenario = now.Scenario($"{NameOf(node, service)} on {node} hangs", "nothing", loses) with
+        var scenario = now.Scenario($"{NameOf(now, node, service)} on {node} hangs", "nothing", loses) with
         {
             Cause = Causes.Of(node.Name, service),
             Decision = "Make sure that nobody has suspended it on purpose.",
@@ -59,7 +60,7 @@ internal static class LostService
             return null;
         }
 
-        return now.Scenario($"{NameOf(node, service)} on {node} keeps restarting", alone, now.LossNow()) with
+        return now.Scenario($"{NameOf(now, node, service)} on {node} keeps restarting", alone, now.LossNow()) with
         {
             Cause = Causes.Of(node.Name, service),
             Decision = $"If it fails again, find the cause on {node}: journalctl -u {service.Unit}",
@@ -193,7 +194,7 @@ internal static class LostService
         Next = NextCommand.Watch,
     };
 
-    private static string NameOf(NodeReading node, ServiceReading service) => service.Role switch
+    private static string NameOf(Situation now, NodeReading node, ServiceReading service) => service.Role switch
     {
         _ when service == node.Pooler.Value => "PgBouncer",
         NodeRole.Etcd => "etcd",
@@ -202,7 +203,7 @@ internal static class LostService
         {
             "postgres" or "postmaster" => "PostgreSQL",
             "pgbackrest" => "pgBackRest",
-            _ => "Patroni",
+            _ => now.State.Topology.Layout().Service,
         },
     };
 }

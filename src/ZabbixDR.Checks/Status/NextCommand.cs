@@ -1,5 +1,6 @@
 using System.Globalization;
 using ZabbixDR.Engine.Backups.Mounting;
+using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Topology;
@@ -64,8 +65,9 @@ internal static class NextCommand
     /// <summary>Rebuilds nodes: by the name of their site if they are all of it.</summary>
     public static CmdletCall Rebuild(DeploymentState state, IReadOnlyCollection<NodeReading> nodes)
     {
-        var (site, restore) = (nodes.First().Site, new CmdletCall("Restore-DrSite"));
-        return state.Nodes.Where(node => node.Site == site).ToHashSet().SetEquals(nodes)
+        var (site, restore) = (nodes.First().Site, new CmdletCall(LayoutAdvice.Of(state.Topology).HostRebuild));
+        var isWholeSite = state.Nodes.Where(node => node.Site == site).ToHashSet().SetEquals(nodes);
+        return isWholeSite && state.Topology.ShownSite(site) is not ""
             ? restore.On(site)
             : restore.With("Node", nodes.Select(node => node.Name));
     }

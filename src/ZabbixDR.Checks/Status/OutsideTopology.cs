@@ -47,7 +47,7 @@ internal static class OutsideTopology
         var loses = now.State switch
         {
             { Primary: null } => "not known",
-            { Topology.PgBackRest: null } => "with every server, the whole database",
+            { Topology.PgBackRest: null } => $"with {now.Wording.AllServers}, the whole database",
             _ => now.LossNow(),
         };
         return now.Scenario(title, now.State.Primary is null ? "not known" : "nothing", loses) with

@@ -9,8 +9,6 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>The primary runs, but refuses Zabbix's work. No repair of Zabbix cures that.</summary>
 internal static class RefusedWork
 {
-    private const string NoFailover = "A failover does not help: each standby has the same fault.";
-
     /// <param name="now">A situation with a primary.</param>
     /// <param name="lacksValues">Whether Zabbix's values have stopped arriving, or cannot be read.</param>
     public static ScenarioDraft? Judge(Situation now, bool lacksValues)
@@ -49,8 +47,8 @@ internal static class RefusedWork
             Alone = "nothing, unless autovacuum can finish",
             Decision = DatabaseAge.Remedy,
             Next = old.Database == Closed ? NextCommand.Readiness("cluster.wraparound") : Sql(now, database, "VACUUM"),
-            Note = $"{NoFailover} If VACUUM fails on a damaged table, that table must go first. Only single-user mode "
-                + "can drop it now: stop Patroni on every server, the standbys first, and use postgres --single.",
+            Note = $"{now.Wording.NoFailover}If VACUUM fails on a damaged table, that table must go first. Only "
+                + $"single-user mode can drop it now: {now.Wording.StopAll} and use postgres --single.",
         };
     }
 
@@ -70,14 +68,14 @@ internal static class RefusedWork
         {
             Cause = Causes.Join($"{Name} is on {setting.Place}", logged),
             Decision = "Make sure that the work for which it was set is over."
-                + (setting.Target is "" ? " Then remove it from Patroni's configuration, or from that file." : ""),
+                + (setting.Target is "" ? $" Then remove it from {now.Wording.Settings}, or from that file." : ""),
             Next = setting.Target switch
             {
-                "" => new CmdletCall("Get-PatroniConfiguration"),
+                "" => now.Wording.ShowSettings,
                 "SYSTEM" => Sql(now, database, reset, "SELECT pg_reload_conf()"),
                 _ => Sql(now, database, $"SET {Name} = off", reset),
             },
-            Note = setting.Target is "" or "SYSTEM" ? null : NoFailover,
+            Note = setting.Target is "" or "SYSTEM" ? null : NoFailover(now),
         };
     }
 
@@ -95,7 +93,7 @@ internal static class RefusedWork
                 Cause = $"{waits} a prepared transaction",
                 Decision = "End it in its database, with COMMIT PREPARED or ROLLBACK PREPARED.",
                 Next = Sql(now, Psql.MaintenanceDatabase, "TABLE pg_prepared_xacts"),
-                Note = NoFailover,
+                Note = NoFailover(now),
             }
             : Of(now, "another session holds a lock") with
             {
@@ -129,10 +127,12 @@ internal static class RefusedWork
             Next = node.Service(NodeRole.ZabbixServer)!.IsStopped && LostZabbix.StartRefusal(state, node.Name) is null
                 ? NextCommand.Systemctl(state, node.Name, "start", NodeRole.ZabbixServer)
                 : NextCommand.AskAgain,
-            Note = $"{(kind.IsReplicated ? $"{NoFailover} " : "")}After the repair, the logged error counts for up to "
-                + "two more minutes.",
+            Note = $"{(kind.IsReplicated ? now.Wording.NoFailover : "")}After the repair, the logged error counts for "
+                + "up to two more minutes.",
         };
     }
+
+    private static string? NoFailover(Situation now) => now.Wording.NoFailover is [_, ..] note ? note.TrimEnd() : null;
 
     private static LoggedRefusal? RefusalOf(NodeReading node) =>
         node.Service(NodeRole.ZabbixServer)?.Error.Value?.Refusal;
@@ -140,7 +140,7 @@ internal static class RefusedWork
     private static string? Quote(NodeReading? node) =>
         node is null ? null : $"{node.Service(NodeRole.ZabbixServer)!.Unit} on {node} logs: {RefusalOf(node)!.Line}";
 
-    private static ProgramCall Sql(Situation now, string database, params string[] statements)
+    public static ProgramCall Sql(Situation now, string database, params string[] statements)
     {
         var postgres = now.State.Topology.Postgres!;
         string[] words = ["-u", postgres.User, .. new Psql(postgres, statements).ByHand, "-d", database];

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Checks.Readiness.SingleServer;
 using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Observation;
 
@@ -47,6 +48,18 @@ internal static class ServiceText
         role = member.Role == PatroniRole.Leader ? "leader that accepts no writes" : role;
         return $"{role}{state}{timeline}{lag}";
     }
+
+    /// <summary>The state of a single server; null if it is not known.</summary>
+    public static string? Of(ServerReading server) => server switch
+    {
+        { Postgres.Unknown: not null } => null,
+        { Postgres.IsStopped: true } => "PostgreSQL is stopped",
+        { Postgres.Status: null } => "PostgreSQL accepts no connections",
+        { Postgres.Status.IsInRecovery: true } => "PostgreSQL is in recovery",
+        { Facts.Value: { Senders: [_, ..] } facts } =>
+            $"PostgreSQL accepts writes, and streams to {AttachedStandbys.NamesOf(facts)}",
+        _ => "PostgreSQL accepts writes",
+    };
 
     public static string Of(ZabbixHaNode server)
     {

@@ -1,10 +1,11 @@
+using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Promotion;
 
 namespace ZabbixDR.Engine.Status;
 
 /// <summary>What the rules of <see cref="JudgeScenario"/> ask about a state.</summary>
-internal sealed class Situation
+internal class Situation
 {
     // How much longer than Patroni's own times a failover may take: fencing, promotion, a busy machine.
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(15);
@@ -37,6 +38,8 @@ internal sealed class Situation
     }
 
     public DeploymentState State { get; }
+
+    public LayoutAdvice Wording => LayoutAdvice.Of(State.Topology);
 
     /// <summary>The nodes that do not answer in any way.</summary>
     public IReadOnlyList<NodeReading> Silent { get; }
@@ -96,6 +99,9 @@ internal sealed class Situation
             ? next.Loss.Text
             : "nothing: the data is in PostgreSQL";
 
+    /// <summary>What is lost while the server that has written last is suspended.</summary>
+    public virtual string LossWhileHanging => "nothing if it continues before Patroni promotes another server";
+
     /// <summary>A scenario with the evidence of this state.</summary>
     public ScenarioDraft Scenario(string title, string alone, string loses) => new(title, alone, loses, Evidence());
 
@@ -116,7 +122,7 @@ internal sealed class Situation
         ((server.Patroni.At ?? State.At) - DcsLastSeen(server))?.Duration();
 
     /// <summary>What the loss of the primary would cost now.</summary>
-    public string LossNow()
+    public virtual string LossNow()
     {
         if (Candidate is { Loss: var loss } && State.IsFollowing(Candidate.Next))
         {
@@ -140,18 +146,21 @@ internal sealed class Situation
         null => "not known",
     };
 
-    // In the order in which an administrator asks.
-    private string[] Evidence()
-    {
-        var sites = State.Nodes.GroupBy(node => node.Site).OrderBy(site => site.Key, StringComparer.Ordinal)
+    /// <summary>The lines about the nodes that do not answer.</summary>
+    protected virtual IEnumerable<string> SilenceEvidence() =>
+        State.Nodes.GroupBy(node => node.Site).OrderBy(site => site.Key, StringComparer.Ordinal)
             .Select(site => (site.Key, All: site.Count(), Silent: site.Where(Silent.Contains).ToList()))
             .Where(site => site.Silent.Count > 0)
             .Select(site => $"site {site.Key}: {site.Silent.Count} of {site.All} nodes do not answer"
                 + (site.Silent.Count == site.All ? "" : $" ({string.Join(", ", site.Silent)})"));
+
+    // In the order in which an administrator asks.
+    private string[] Evidence()
+    {
         IEnumerable<string?> lines =
         [
             .. LostJumpHost.Describe(State),
-            .. sites,
+            .. SilenceEvidence(),
             Bare.Count == 0 ? null : $"without data or configuration: {BareNames}",
             .. State.Leftovers.Blocks.Select(block => $"{block}"),
             State.Readings.Etcd.Count == 0 ? null : EtcdEvidence(),

@@ -120,7 +120,7 @@ public sealed class DeploymentSession : IAsyncDisposable
     {
         Name = Topology.Name,
         Path = Topology.Path,
-        Sites = [.. Topology.Sites.Select(site => site.Name)],
+        Sites = [.. Topology.Sites.Select(site => Topology.ShownSite(site.Name)).Where(name => name is not "")],
         Nodes = Topology.Nodes.Count,
         Warnings = Warnings,
     };

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes.Streams;
+using ZabbixDR.Engine.Observation.Storage;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.PgBackRest.Wal;
@@ -25,16 +26,25 @@ internal static class ReadCauses
             : Task.FromResult<Fact<IReadOnlyList<RepositoryContent>>>(default);
         var waiting = Task.WhenAll(state.Servers.Select(one => FindWaitingAsync(deployment, state, one, deadline)));
         var unmounted = Task.WhenAll(state.Nodes.Select(one => FindUnmountedAsync(deployment, state, one, deadline)));
-        await Task.WhenAll(nodes, cutOff, archives, waiting, unmounted).ConfigureAwait(false);
+        var storage = ReadStorageAsync(deployment, state, deadline);
+        await Task.WhenAll(nodes, cutOff, archives, waiting, unmounted, storage).ConfigureAwait(false);
         return new DeploymentState(state.Readings with
         {
             Nodes = await nodes.ConfigureAwait(false),
             CutOff = [.. (await cutOff.ConfigureAwait(false)).OfType<string>()],
             Archives = await archives.ConfigureAwait(false),
+            Storage = await storage.ConfigureAwait(false),
             WaitForArchive = [.. (await waiting.ConfigureAwait(false)).OfType<string>()],
             Unmounted = [.. (await unmounted.ConfigureAwait(false)).SelectMany(node => node)],
         });
     }
+
+    private static Task<Fact<HostStorage>> ReadStorageAsync(
+        DeploymentSession deployment, DeploymentState state, Deadline deadline) =>
+        state.Servers is [{ Instance.Value: not null, Name: var name }] && state.Node(name).State == NodeState.Reachable
+            ? deadline.AskAsync(
+                name, "Listing disks", stop => HostStorage.ReadAsync(state, deployment.Nodes.Get(name), [], stop))
+            : Task.FromResult<Fact<HostStorage>>(default);
 
     private static async Task<NodeReading> WithDisksAsync(
         DeploymentSession deployment, DeploymentState state, NodeReading node, Deadline deadline)

@@ -50,6 +50,9 @@ internal sealed record Readings(DrTopology Topology, DateTimeOffset At)
     /// <summary>The nodes that lack the mount of a repository.</summary>
     public IReadOnlyList<(string Node, RepositorySettings Repository)> Unmounted { get; init; } = [];
 
+    /// <summary>What a single server's host stores on which disk. A cluster has no such fact.</summary>
+    public Fact<Storage.HostStorage> Storage { get; init; }
+
     /// <summary>The nodes that do not follow, and that cannot connect to the primary or to etcd.</summary>
     public IReadOnlyList<string> CutOff { get; init; } = [];
 }

@@ -111,10 +111,13 @@ internal sealed record ServiceReading(NodeRole Role, string Unit, string ActiveS
         var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false));
         if (Role == NodeRole.Postgres)
         {
+            var settings = paths.PostgresConfigDirectory is { } own
+                ? $"{own}/postgresql.conf"
+                : paths.PatroniConfigFile;
             return this with
             {
                 IsConfigured = ActiveState == "active"
-                    || await ExistsAsync(paths.PatroniConfigFile).ConfigureAwait(false),
+                    || await ExistsAsync(settings).ConfigureAwait(false),
                 HasData = await ExistsAsync($"{paths.PostgresDataDirectory}/global/pg_control").ConfigureAwait(false),
                 Paths = paths,
             };

@@ -12,6 +12,9 @@ internal static class PostgresErrors
     /// <summary>The error id if the server is starting, stopping or recovering.</summary>
     public const string NotAcceptingId = nameof(PostgresNotAccepting);
 
+    /// <summary>The id of the error where the server lacks the database.</summary>
+    public const string DatabaseMissingId = nameof(DatabaseMissing);
+
     /// <summary>Whether the session has ended, so that only a new one can tell the server's state.</summary>
     public static bool IsSessionLost(DrException failure) =>
         failure.Id is nameof(PostgresEndedConnection) or nameof(PostgresConnectionLost);

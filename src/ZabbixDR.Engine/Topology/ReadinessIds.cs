@@ -7,8 +7,8 @@ internal static class ReadinessIds
     public static IReadOnlyList<string> InFixOrder { get; } =
     [
         // The service, and what blocks every repair.
-        "cluster.layout",
-        "lock.free", "node.room", "etcd.endpoints", "etcd.majority", "cluster.primary", "recovery.timeline",
+        "cluster.layout", "server.manager", "lock.free", "node.room", "etcd.endpoints", "etcd.majority",
+        "cluster.primary", "server.running", "recovery.timeline",
 
         // What loses data.
         "topology.current",
@@ -16,6 +16,7 @@ internal static class ReadinessIds
         "backup.keep-guard", "backup.connections",
         "stanza.status", "archiver.status", "stanza.wal", "archiver.room", "backup.label", "backup.exists",
         "backup.due", "backup.full-age", "backup.age", "recovery.window", "schedule.verify",
+        "backup.login", "repository.location",
 
         // What the next restart needs.
         "service.programs", "service.configuration", "service.certificates", "cluster.logins", "patroni.connections",
@@ -29,6 +30,7 @@ internal static class ReadinessIds
         "patroni.login", "node.clock", "etcd.certificates", "etcd.snapshot-age", "configuration.age",
         "configuration.current",
         "repository.copies",
+        "configuration.postgres", "configuration.location", "configuration.key-location", "server.standbys",
 
         // The plans of the recoveries, which depend on all of the above.
         "recovery.point-in-time", "recovery.failover", "recovery.etcd-quorum", "recovery.etcd-snapshot",
@@ -39,6 +41,7 @@ internal static class ReadinessIds
         "schedule.restore-drill", "schedule.readiness", "schedule.cron", "recovery.drill", "runbook.current",
 
         // Settings.
+        "recovery.undo",
         "repository.site", "repository.protection", "repository.archive-async", "backup.checksums",
         "configuration.protection", "patroni.restart", "patroni.failsafe", "patroni.replica-method",
         "cluster.apply-delay", "zabbix.load-balancer", "cluster.log-language", "zabbix.history",

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace ZabbixDR.Engine.Topology;
 
 /// <summary>The two implementations of <see cref="IServerLayout"/>, and the one rule that picks between them.</summary>
@@ -10,6 +12,10 @@ public static class ServerLayouts
     public static IServerLayout Layout(this DrTopology topology) => topology.Postgres is { Unit: { } unit } postgres
         ? new SingleServer(postgres, unit)
         : new PatroniCluster(topology.Patroni);
+
+    /// <summary>A site as results show it. That of a single server is empty: its user has never named one.</summary>
+    [return: NotNullIfNotNull(nameof(site))]
+    public static string? ShownSite(this DrTopology topology, string? site) => topology.Layout().Choose(site, "");
 
     private sealed class PatroniCluster(PatroniSettings? patroni) : IServerLayout
     {

@@ -70,6 +70,14 @@ public sealed record DrStatus
     /// </summary>
     public TimeSpan? ArchiveAge { get; init; }
 
+    /// <summary>True if the deployment is a single PostgreSQL server, and not a cluster.</summary>
+    public bool IsSingleServer { get; init; }
+
+    /// <summary>
+    /// What the loss of a single server's host would cost now, in words; null for a cluster, and if it is not known.
+    /// </summary>
+    public string? LossWithHost { get; init; }
+
     /// <summary>The newest usable backup set. Sets with page errors do not count.</summary>
     public PgBackRestBackup? Backup { get; init; }
 

@@ -7,5 +7,5 @@ public sealed class ReadinessIdCompleter : NameCompleter
 {
     /// <inheritdoc/>
     protected override IEnumerable<(string Name, string Tip)> Choices(DrTopology? topology) =>
-        ReadinessChecks.Ids.Select(id => (id, id));
+        (topology is null ? ReadinessChecks.Ids : ReadinessChecks.IdsOf(topology)).Select(id => (id, id));
 }

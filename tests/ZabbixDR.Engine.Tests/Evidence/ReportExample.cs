@@ -13,7 +13,7 @@ internal static class ReportExample
     public static ReportFacts Passing => new(
         SimulatedTopology.Of,
         Now,
-        [.. ReadinessChecks.Ids.Select(id => new DrCheck
+        [.. ReadinessChecks.IdsOf(SimulatedTopology.Of).Select(id => new DrCheck
         {
             Id = id,
             Status = CheckStatus.Pass,

@@ -60,7 +60,9 @@ public sealed class MetricReportTests
         var report = Part(Result("backup.age", CheckStatus.Pass));
 
         var discovered = Assert.Single(ZabbixValues.Discovery(report)).Value;
-        Assert.All(ReadinessChecks.Ids, id => Assert.Contains($"\"{id}\"", discovered, StringComparison.Ordinal));
+        Assert.All(
+            ReadinessChecks.IdsOf(Reports.Topology),
+            id => Assert.Contains($"\"{id}\"", discovered, StringComparison.Ordinal));
         Assert.Equal("zabbixdr.check[backup.age]", Assert.Single(ZabbixValues.Items(report)).Key);
     }
 

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Monitoring;
+using ZabbixDR.Engine.Tests.Observation;
 
 namespace ZabbixDR.Engine.Tests.Monitoring;
 
@@ -7,6 +8,8 @@ namespace ZabbixDR.Engine.Tests.Monitoring;
 internal static class Reports
 {
     public static readonly DateTimeOffset Now = new(2026, 3, 18, 12, 0, 0, TimeSpan.Zero);
+
+    public static DrTopology Topology { get; } = new SampleDeployment().Topology with { Name = "the \"lab\\" };
 
     public static DrCheck Result(string id, CheckStatus status, string? node = null, int count = 1) => new()
     {
@@ -21,7 +24,7 @@ internal static class Reports
     /// <summary>All checks pass but these.</summary>
     public static MetricReport Whole(params DrCheck[] results)
     {
-        var passed = ReadinessChecks.Ids.Except(results.Select(result => result.Id))
+        var passed = ReadinessChecks.IdsOf(Topology).Except(results.Select(result => result.Id))
             .Select(id => Result(id, CheckStatus.Pass));
         var verify = new DrSchedule
         {
@@ -43,5 +46,5 @@ internal static class Reports
             [new("verify", "a", verify), new("verify", "b", null)]));
     }
 
-    public static MetricReport Part(params DrCheck[] results) => new("the \"lab\\", results);
+    public static MetricReport Part(params DrCheck[] results) => new(Topology, results);
 }

@@ -28,8 +28,6 @@ namespace ZabbixDR.Engine.Checks.Diagnosis;
 /// </checks>
 internal sealed class ArchivingDiagnosis : ICheck
 {
-    private const string Enable = "Run Enable-PgWalArchiving -Restart. It restarts the replicas first.";
-
     // A few segments may always wait, and more during a backup.
     private const int ManyWaiting = 10;
 
@@ -40,7 +38,7 @@ internal sealed class ArchivingDiagnosis : ICheck
 
     public string Title => "The primary archives its WAL";
 
-    public string? NotApplicable(DrTopology topology) => topology.Postgres is null || topology.Patroni is null
+    public string? NotApplicable(DrTopology topology) => topology.Postgres is null
         ? "the topology file has no postgres or no patroni"
         : null;
 
@@ -74,21 +72,22 @@ internal sealed class ArchivingDiagnosis : ICheck
             look.Saw(origin.Name, $"set in {origin.File}");
         }
 
-        return CheckMode(look, archiver, origins)
+        return CheckMode(look, LayoutAdvice.Of(context.Deployment.Topology), archiver, origins)
             ?? CheckCommand(look, context, archiver, origins)
             ?? await CheckFailureAsync(look, context, archiver, cancellation).ConfigureAwait(false)
             ?? await CheckFlowAsync(look, context, archiver, cancellation).ConfigureAwait(false)
             ?? look.Fine($"{archiver.LastArchivedWal} was archived at {archiver.LastArchivedTime:u}, no failure since");
     }
 
-    private static DrCheck? CheckMode(Look look, PgArchiver archiver, IReadOnlyList<PgSettingOrigin> origins)
+    private static DrCheck? CheckMode(
+        Look look, LayoutAdvice advice, PgArchiver archiver, IReadOnlyList<PgSettingOrigin> origins)
     {
         if (archiver.ArchiveMode != PgArchiveMode.Off)
         {
             return null;
         }
 
-        if (Override(look, origins, "archive_mode") is { } found)
+        if (Override(look, advice, origins, "archive_mode") is { } found)
         {
             return found;
         }
@@ -99,18 +98,22 @@ internal sealed class ArchivingDiagnosis : ICheck
                 "restart-pending",
                 "archive_mode is off, and a new value waits for a restart of PostgreSQL",
                 "Run Enable-PgWalArchiving -Restart. A reload is not enough for archive_mode.")
-            : look.Fault("mode-off", "archive_mode is off: changes after the last backup cannot be recovered", Enable);
+            : look.Fault(
+                "mode-off",
+                "archive_mode is off: changes after the last backup cannot be recovered",
+                advice.EnableArchiving);
     }
 
     private static DrCheck? CheckCommand(
         Look look, CheckContext context, PgArchiver archiver, IReadOnlyList<PgSettingOrigin> origins)
     {
+        var advice = LayoutAdvice.Of(context.Deployment.Topology);
         if (archiver.ArchiveLibrary is { } library)
         {
             return look.Fault(
                 "library-set",
                 $"archive_library is {library}: PostgreSQL ignores archive_command, so pgBackRest never runs",
-                "Remove archive_library from Patroni's configuration, or run ALTER SYSTEM RESET archive_library.");
+                $"Remove archive_library from {advice.Settings}, or run ALTER SYSTEM RESET archive_library.");
         }
 
         if (context.Deployment.Topology.PgBackRest is not { } settings
@@ -121,17 +124,19 @@ internal sealed class ArchivingDiagnosis : ICheck
         }
 
         var command = archiver.ArchiveCommand ?? "empty";
-        return Override(look, origins, "archive_command") ?? look.Fault(
+        return Override(look, advice, origins, "archive_command") ?? look.Fault(
             "command-differs",
             $"archive_command is {command}: it is not pgBackRest's archive-push to the stanza {settings.Stanza}",
-            Enable);
+            advice.EnableArchiving);
     }
 
     // ALTER SYSTEM writes to a file that PostgreSQL reads last. It overrides Patroni's settings.
-    private static DrCheck? Override(Look look, IReadOnlyList<PgSettingOrigin> origins, string name)
+    private static DrCheck? Override(
+        Look look, LayoutAdvice advice, IReadOnlyList<PgSettingOrigin> origins, string name)
     {
         var origin = origins.FirstOrDefault(origin => origin.Name == name);
-        return UnixPath.Name(origin?.File ?? "") != AutoConf.FileName ? null : look.Fault(
+        var isOverride = advice.IsAlterSystemAnOverride && UnixPath.Name(origin?.File ?? "") == AutoConf.FileName;
+        return !isOverride ? null : look.Fault(
             "overridden",
             $"ALTER SYSTEM has set {name} to '{origin!.Value}', which overrides Patroni's setting",
             $"Run ALTER SYSTEM RESET {name} in psql on the node, then Enable-PgWalArchiving.");
@@ -179,7 +184,7 @@ internal sealed class ArchivingDiagnosis : ICheck
             ? logged with { Text = ServiceError.Of(logged.Text, isPermanent: false).Line }
             : null;
         var found = last is null ? "no error of pgBackRest" : $"[{last.Code:000}] {last.Text}";
-        look.Saw("the logs of PostgreSQL and Patroni", failure?.Message ?? found);
+        look.Saw(LayoutAdvice.Of(context.Deployment.Topology).Logs, failure?.Message ?? found);
         return last;
 
         async Task<IEnumerable<string>> ReadAsync()

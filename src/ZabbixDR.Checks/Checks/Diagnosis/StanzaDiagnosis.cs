@@ -48,7 +48,7 @@ internal sealed class StanzaDiagnosis : ICheck
 
     public string? NotApplicable(DrTopology topology) => topology.PgBackRest is null
         ? "the topology file has no pgbackrest"
-        : topology.Postgres is null || topology.Patroni is null
+        : topology.Postgres is null
         ? "the topology file has no postgres or no patroni"
         : null;
 

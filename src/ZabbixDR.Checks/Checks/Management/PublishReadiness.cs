@@ -71,7 +71,8 @@ public static class PublishReadiness
         // What its check could not read, or has skipped, is left to that result.
         async Task<T?> ReadAsync<T>(string id, Func<Task<T>> read)
             where T : class =>
-            results.Exists(result => result.Id == id && result.Status is CheckStatus.Skipped or CheckStatus.Error)
+            !results.Exists(result => result.Id == id)
+            || results.Exists(result => result.Id == id && result.Status is CheckStatus.Skipped or CheckStatus.Error)
             || MissingParts.FindingOf(id, topology) is not null
                 ? null
                 : (await DrException.TryAsync(read).ConfigureAwait(false)).Value;

@@ -16,7 +16,8 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
         "etcd.snapshot-age", "recovery.etcd-snapshot", "configuration.age", "configuration.protection",
         "recovery.rebuild", "runbook.current", "schedule.etcd-snapshot", "schedule.configuration",
         "schedule.restore-drill", "schedule.readiness", "topology.current", "configuration.current",
-        "repository.copies",
+        "repository.copies", "configuration.postgres",
+        "configuration.location", "configuration.key-location",
     ];
 
     // The profile Observe does what it can of these, and takes the rest from the record.
@@ -30,7 +31,8 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
         "cluster.rewind", "patroni.login", "patroni.replica-method", "etcd.certificate", "cluster.logins",
         "patroni.connections", "etcd.peers", "service.certificates", "service.programs", "service.configuration",
         "zabbix.load-balancer",
-        "backup.connections", .. s_partlyOwn,
+        "backup.connections",
+        "backup.login", "server.manager", .. s_partlyOwn,
     ];
 
     // The profile Observe does these itself, unless etcd refuses it.

@@ -30,18 +30,18 @@ internal sealed class ArchiverState : StateCheck
             return [Unexamined.Primary(state, null)];
         }
 
-        var standbys = state.Servers.Except(state.Writers).ToList();
+        var (standbys, advice) = (state.Servers.Except(state.Writers).ToList(), LayoutAdvice.Of(state.Topology));
         var faults = standbys.Select(one => one.Facts.Value is { } facts ? OfStandby(facts.Archiver, archiver) : null);
         return
         [
-            WithPossibleLoss(Evaluate(archiver, limits.ArchiveAge), archiver, limits.ArchiveAge),
+            WithPossibleLoss(Evaluate(archiver, limits.ArchiveAge, advice), archiver, limits.ArchiveAge, advice),
             .. faults.OfType<DrCheck>(),
             .. Unexamined.Servers(standbys, SameAsPrimary),
         ];
     }
 
     /// <summary>The result. All times are those of the server's clock.</summary>
-    internal static DrCheck Evaluate(PgArchiver archiver, TimeSpan limit)
+    internal static DrCheck Evaluate(PgArchiver archiver, TimeSpan limit, LayoutAdvice advice)
     {
         var expected = $"last success {Ages.Limit(limit)} ago";
         if (archiver.ArchiveMode == PgArchiveMode.Off)
@@ -51,7 +51,7 @@ internal sealed class ArchiverState : StateCheck
                 expected,
                 "archive_mode off",
                 "archive_mode is off: changes after the last backup cannot be recovered",
-                "Run Enable-PgWalArchiving -Restart. It restarts the replicas first.");
+                advice.EnableArchiving);
         }
 
         if (archiver is { IsFailing: true, LastFailedTime: { } failed })
@@ -75,7 +75,7 @@ internal sealed class ArchiverState : StateCheck
                 archiver.ObservedAt - archived,
                 limit,
                 remedy,
-                "If no further segment is archived then, run Invoke-PatroniSwitchover: after its clock was set back, "
+                $"If no further segment is archived then, {advice.Restart}: after its clock was set back, "
                     + "PostgreSQL ignores archive_timeout until it restarts.") with
             { Expected = expected }
             : Verdict.Fail(archiver.Node, expected, "never", "no WAL has been archived yet", remedy);
@@ -86,7 +86,7 @@ internal sealed class ArchiverState : StateCheck
     }
 
     // A segment is archived when it is full, or after archive_timeout. Until then its commits are only on the servers.
-    private static DrCheck WithPossibleLoss(DrCheck result, PgArchiver archiver, TimeSpan limit)
+    private static DrCheck WithPossibleLoss(DrCheck result, PgArchiver archiver, TimeSpan limit, LayoutAdvice advice)
     {
         if (archiver is not { ArchiveTimeout: { } timeout, IsFailing: false, ArchiveMode: not PgArchiveMode.Off })
         {
@@ -94,12 +94,12 @@ internal sealed class ArchiverState : StateCheck
         }
 
         var time = Ages.Text(timeout);
-        var loss = $"archive_timeout is {time}, so the loss of all servers can cost {time} of commits";
+        var loss = $"archive_timeout is {time}, so {advice.LossOfAllServers} can cost {time} of commits";
         result = result with { Finding = $"{result.Finding}; {loss}" };
         return timeout <= limit ? result : result with
         {
             Status = result.Status == CheckStatus.Pass ? CheckStatus.Warn : result.Status,
-            Remediation = "Run Set-PatroniConfiguration -Parameter @{ archive_timeout = '60s' }, "
+            Remediation = $"{advice.SetParameter("archive_timeout", "60s")}, "
                 + "or raise readiness.maxArchiveAge if you accept this loss.",
         };
     }

@@ -48,8 +48,7 @@ internal sealed class BackupPageErrors : StateCheck
             Expected,
             "page errors",
             $"the newest set, {name}, has damaged pages, so recoveries skip it; {left}",
-            $"(Get-PgBackRestBackup {newest.Label}).PageErrorFiles lists the damaged files. If a standby can read "
-            + "these tables, run Invoke-PatroniSwitchover, and Reset-PatroniMember for the damaged server. Otherwise "
-            + "run Restore-PgPointInTime -Latest, which starts from a usable set. Then take a full backup.");
+            $"(Get-PgBackRestBackup {newest.Label}).PageErrorFiles lists the damaged files. "
+            + $"{LayoutAdvice.Of(state.Topology).RepairPages} Then take a full backup.");
     }
 }

@@ -17,7 +17,7 @@ internal sealed class ChecksumFailures : Check<DeploymentState>
 
     public override StateParts Parts => StateParts.ServerDetails | StateParts.Backups;
 
-    public override string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPostgres(topology);
 
     public override IEnumerable<DrCheck> Evaluate(
         DeploymentState state, DeploymentState facts, CheckThresholds limits) =>
@@ -42,7 +42,7 @@ internal sealed class ChecksumFailures : Check<DeploymentState>
         var reset = $"Reset-PatroniMember {state.MemberName(server)} -Wait";
         var way = (server == state.Primary, PageDamage.FindUndamaged(state)) switch
         {
-            (false, _) => $"Then rebuild the standby: {reset}.",
+            (false, _) when state.Servers.Count > 1 => $"Then rebuild the standby: {reset}.",
             (_, { } standby) => $"If those tables can be read on {standby}, run Invoke-PatroniSwitchover "
                 + $"{state.MemberName(standby)}, Invoke-PgBackRestBackup -Type Full and {reset}.",
             _ => $"No undamaged standby follows: Restore-PgPointInTime -Latest -Node {server} recovers the database "

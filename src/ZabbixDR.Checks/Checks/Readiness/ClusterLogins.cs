@@ -113,7 +113,7 @@ internal sealed class ClusterLogins : LoginCheck
     }
 
     // A repository host has the options of all servers, and its remote process on each server logs in with them.
-    private static async Task<LoginTrial[]> OfPgBackRestAsync(
+    internal static async Task<LoginTrial[]> OfPgBackRestAsync(
         DeploymentSession deployment, DeploymentState state, INode node, CancellationToken cancellation)
     {
         var config = await PgBackRestOnNode.ReadAsync(deployment, node, cancellation).ConfigureAwait(false);

@@ -18,7 +18,7 @@ internal sealed class CollationVersions : Check<IReadOnlyList<NodeAnswer<IReadOn
     public override string Tries => "Compares the recorded version with that of glibc or ICU on each server: for the "
         + "default collation of each database, and for the collations that Zabbix's database uses. It reads no index.";
 
-    public override string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPostgres(topology);
 
     public override StateParts Parts => StateParts.ServerDetails;
 

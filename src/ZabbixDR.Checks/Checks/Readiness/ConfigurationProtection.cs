@@ -23,7 +23,7 @@ internal sealed class ConfigurationProtection : Check<DrConfigurationBackup?>
     {
         if (state.Topology.Configuration!.Key is null)
         {
-            return [Warn()];
+            return [Warn(LayoutAdvice.Of(state.Topology))];
         }
 
         const string Remedy = "Run Backup-DrConfiguration, and delete the archives that are not encrypted.";
@@ -44,11 +44,11 @@ internal sealed class ConfigurationProtection : Check<DrConfigurationBackup?>
             : await archives.FindNewestAsync(archives.Directory(), cancellation).ConfigureAwait(false);
     }
 
-    private static DrCheck Warn() => Verdict.Warn(
+    private static DrCheck Warn(LayoutAdvice advice) => Verdict.Warn(
         null,
         Expected,
         "not encrypted",
         "whoever can read an archive has the private keys of all nodes, and nobody notices a change to an archive",
-        "Make a key with openssl rand -hex 32, keep a copy outside both sites, and set configuration.key in the"
+        $"Make a key with openssl rand -hex 32, keep a copy {advice.KeyCopy}, and set configuration.key in the"
         + " topology file.");
 }

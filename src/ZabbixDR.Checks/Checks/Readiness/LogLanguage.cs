@@ -6,7 +6,7 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// initdb takes lc_messages from the host's locale. In another language than English, the advice during an outage
 /// cannot name the cause.
 /// </summary>
-internal sealed class LogLanguage : NodeCheck<(string Locale, bool IsTranslated)>
+internal sealed class LogLanguage(LayoutAdvice advice) : NodeCheck<(string Locale, bool IsTranslated)>
 {
     private const string Expected = "C or an English locale";
 
@@ -20,7 +20,7 @@ internal sealed class LogLanguage : NodeCheck<(string Locale, bool IsTranslated)
 
     public override string Tries => "Reads lc_messages on each server, and whether the server translates its texts.";
 
-    public override string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPostgres(topology);
 
     public override DrCheck Evaluate(
         DrTopologyNode node, (string Locale, bool IsTranslated) facts, CheckThresholds limits)
@@ -34,7 +34,7 @@ internal sealed class LogLanguage : NodeCheck<(string Locale, bool IsTranslated)
                 actual,
                 $"PostgreSQL's messages are not set to English (lc_messages is {actual}): ZabbixDR can show its "
                     + "errors, but cannot tell their cause",
-                "Run Set-PatroniConfiguration -Parameter @{ lc_messages = 'C' }. It needs no restart.");
+                $"{advice.SetParameter("lc_messages", "C")}. It needs no restart.");
     }
 
     protected override IReadOnlyList<INode> Nodes(CheckContext context) => context.Servers;

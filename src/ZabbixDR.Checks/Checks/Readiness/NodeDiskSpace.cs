@@ -11,7 +11,7 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 internal sealed class NodeDiskSpace : NodeCheck<IReadOnlyList<DiskSpace>>
 {
     private const string Remedy = "Free some space, or enlarge the file system. "
-        + "On a full file system PostgreSQL stops, and etcd and backups fail.";
+        + "On a full file system a service stops, and backups fail.";
 
     private const string OfWal = "Never delete files in pg_wal. If it grows, cluster.slots or archiver.status names "
         + "the cause.";

@@ -4,7 +4,7 @@ using ZabbixDR.Engine.Nodes.Probes;
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>The programs that the module runs on a node are installed.</summary>
-internal sealed class NodeProgramsPresent : NodeCheck<IReadOnlyDictionary<string, string>>
+internal sealed class NodeProgramsPresent(LayoutAdvice advice) : NodeCheck<IReadOnlyDictionary<string, string>>
 {
     // Without script(1), a read-only command under sudo may outlive a connection that breaks.
     private const string Recommended = "script";
@@ -47,7 +47,7 @@ internal sealed class NodeProgramsPresent : NodeCheck<IReadOnlyDictionary<string
         return await NodePrograms.FindAsync(node, names, cancellation).ConfigureAwait(false);
     }
 
-    private static List<string[]> Needed(IReadOnlyList<NodeRole> roles)
+    private List<string[]> Needed(IReadOnlyList<NodeRole> roles)
     {
         var needed = s_everywhere.Select(program => new[] { program }).ToList();
         if (roles.Contains(NodeRole.Postgres) || roles.Contains(NodeRole.Repository))
@@ -57,7 +57,7 @@ internal sealed class NodeProgramsPresent : NodeCheck<IReadOnlyDictionary<string
 
         if (roles.Contains(NodeRole.Postgres))
         {
-            needed.AddRange([["patronictl"], ["python3"]]);
+            needed.AddRange(advice.Programs.Select(program => new[] { program }));
         }
 
         if (roles.Contains(NodeRole.Etcd))

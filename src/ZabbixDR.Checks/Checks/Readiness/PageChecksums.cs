@@ -27,6 +27,6 @@ internal sealed class PageChecksums : StateCheck
             Expected,
             "off",
             "the database has no checksums, so backups and drills cannot notice damaged pages",
-            "Stop the standby, run pg_checksums --enable there, switch over, and do the same on the other server."),
+            LayoutAdvice.Of(state.Topology).EnableChecksums),
     };
 }

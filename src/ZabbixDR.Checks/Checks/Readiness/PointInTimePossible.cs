@@ -21,7 +21,7 @@ internal sealed class PointInTimePossible : Check<Fact<string>>
         + "programs that the steps need, and the probe of -Fenced.";
 
     public override string? NotApplicable(DrTopology topology) =>
-        Sections.MissingPgBackRest(topology) ?? Sections.MissingEtcd(topology);
+        Sections.MissingPgBackRest(topology);
 
     public override StateParts Parts => StateParts.Etcd | StateParts.ServerRoles;
 

@@ -6,7 +6,6 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// <summary>Restore-DrSite and Restore-DrCluster would accept the configuration archives for every node.</summary>
 internal sealed class RebuildPossible : Check<Fact<RebuildEvidence>>
 {
-    private const string Expected = "Restore-DrSite and Restore-DrCluster accept the configuration archives";
     private const string BackUp = "Run Backup-DrConfiguration. A rebuild would bring back the earlier layout.";
     private const string KeepFiles = "The services use these files. Remove them from configuration.exclude, or add "
         + "them to configuration.include. Or keep them elsewhere for the new hosts, and accept this finding.";
@@ -29,9 +28,10 @@ internal sealed class RebuildPossible : Check<Fact<RebuildEvidence>>
     public override IEnumerable<DrCheck> Evaluate(
         DeploymentState state, Fact<RebuildEvidence> facts, CheckThresholds limits)
     {
+        var expected = $"{LayoutAdvice.Of(state.Topology).Rebuilds} the configuration archives";
         if (facts.Value is not { } evidence)
         {
-            return [PlanRefusals.Evaluate(null, Expected, new(null, facts.Unknown))];
+            return [PlanRefusals.Evaluate(null, expected, new(null, facts.Unknown))];
         }
 
         var archives = string.Join(", ", evidence.Archives.Select(Path.GetFileName));
@@ -39,9 +39,9 @@ internal sealed class RebuildPossible : Check<Fact<RebuildEvidence>>
         var leftOut = evidence.Gaps.SelectMany(one => one.LeftOut).Distinct();
         return (string.Join("; ", changes), NameList.Of(leftOut, 8)) switch
         {
-            ("", "") => [Verdict.Pass(null, Expected, archives)],
-            ("", var files) => [Verdict.Warn(null, Expected, archives, $"no archive has {files}", KeepFiles)],
-            var (found, _) => [Verdict.Warn(null, Expected, archives, $"the layout has changed: {found}", BackUp)],
+            ("", "") => [Verdict.Pass(null, expected, archives)],
+            ("", var files) => [Verdict.Warn(null, expected, archives, $"no archive has {files}", KeepFiles)],
+            var (found, _) => [Verdict.Warn(null, expected, archives, $"the layout has changed: {found}", BackUp)],
         };
     }
 

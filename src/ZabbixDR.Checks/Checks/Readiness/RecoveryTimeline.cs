@@ -25,8 +25,6 @@ internal sealed class RecoveryTimeline : Check<ArchivedTimelines?>
     private const string Reused = "is archived, and the primary has not written it: another server had this timeline. "
         + "The primary was promoted without its archive, and took the same number. Archiving will fail at this segment";
 
-    private const string Leave = "Run Invoke-PatroniSwitchover, which begins a new timeline. Then take a full backup.";
-
     private const string Upgraded = "the stanza is of another database than the cluster, as after a major upgrade";
     private const string Upgrade = "After an upgrade, run Initialize-PgBackRestStanza -Upgrade and take a full backup.";
 
@@ -70,8 +68,9 @@ internal sealed class RecoveryTimeline : Check<ArchivedTimelines?>
         }
 
         var ahead = repositories.Select(one => Ahead(one.ArchiveOf(primary.SystemIdentifier), primary));
+        var leave = $"{LayoutAdvice.Of(state.Topology).BeginTimeline} Then take a full backup.";
         return (ahead.OfType<string>().FirstOrDefault() ?? colliding) is { } segment
-            ? unread.Prepend(Verdict.Fail(null, result.Expected!, segment, $"{segment} {Reused}", Leave))
+            ? unread.Prepend(Verdict.Fail(null, result.Expected!, segment, $"{segment} {Reused}", leave))
             : unread.DefaultIfEmpty(result);
     }
 

@@ -22,7 +22,7 @@ internal sealed class ReplicationSlots : Check<SlotGrowth>
 
     public override StateParts Parts => StateParts.ServerDetails;
 
-    public override string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPostgres(topology);
 
     public override IEnumerable<DrCheck> Evaluate(DeploymentState state, SlotGrowth facts, CheckThresholds limits) =>
         state.Servers.Where(server => server.Facts.Value is not null)

@@ -4,10 +4,15 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 internal static class Sections
 {
     public static string? MissingPgBackRest(DrTopology topology) =>
-        topology.PgBackRest is null ? Missing("pgbackrest") : MissingPatroni(topology);
+        topology.PgBackRest is null ? Missing("pgbackrest") : MissingPostgres(topology);
 
-    public static string? MissingPatroni(DrTopology topology) =>
-        topology.Patroni is null ? Missing("patroni") : topology.Postgres is null ? Missing("postgres") : null;
+    // A valid topology has the section postgres only together with patroni or postgres.unit.
+    public static string? MissingPostgres(DrTopology topology) =>
+        topology.Postgres is null ? MissingPatroni(topology) : null;
+
+    public static string? MissingPatroni(DrTopology topology) => topology.Patroni is null ? Missing("patroni")
+        : topology.Postgres is null ? Missing("postgres")
+        : null;
 
     public static string? MissingEtcd(DrTopology topology) => topology.Etcd is null ? Missing("etcd") : null;
 

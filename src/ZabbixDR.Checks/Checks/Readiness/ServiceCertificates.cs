@@ -28,7 +28,7 @@ internal sealed class ServiceCertificates : CertificateCheck
     public override string Id => "service.certificates";
 
     public override string Title =>
-        "No certificate of Patroni, PostgreSQL, PgBouncer, pgBackRest or Zabbix expires soon";
+        "No certificate of the database, backup or Zabbix services expires soon";
 
     public override string Tries => "Reads the certificate that Patroni, PostgreSQL and PgBouncer serve now. As each "
         + "service's account, reads the certificate, key and CA files that its next start loads, including those of "
@@ -111,10 +111,11 @@ internal sealed class ServiceCertificates : CertificateCheck
             CertificateFile.Authority(PathOf("ssl_ca_file")),
         ];
         var account = state.Topology.Postgres!.User;
-        var address = NodeTrials.AddressOf(state, state.Servers.First(server => server.Name == node.Name));
-        return await NodeTrials.AllAsync(
-            ServedAsync(node, account, "PostgreSQL", new(ConnectionKind.Certificate, $"postgres://{address}"), stop),
-            CertificateReading.ReadAsync(node, "PostgreSQL", account, files, stop)).ConfigureAwait(false);
+        var served = NodeTrials.OwnAddressOf(state, state.Server(node.Name)) is { } address
+            ? ServedAsync(node, account, "PostgreSQL", new(ConnectionKind.Certificate, $"postgres://{address}"), stop)
+            : Task.FromResult<CertificateReading[]>([]);
+        return await NodeTrials.AllAsync(served, CertificateReading.ReadAsync(node, "PostgreSQL", account, files, stop))
+            .ConfigureAwait(false);
 
         // Patroni writes its own parameters into the server's file when it starts.
         string? Setting(string name) => own?.Text("postgresql", "parameters", name) ?? settings.GetValueOrDefault(name);

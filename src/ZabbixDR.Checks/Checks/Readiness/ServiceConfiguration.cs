@@ -33,6 +33,11 @@ internal sealed class ServiceConfiguration : Check<NodeFact<NextStart>[]>
         var (deployment, nodes) = (context.Deployment, context.Deployment.Nodes);
         return NodeTrials.AllAsync(
             On(NodeTrials.Patronis(deployment), "Patroni", NextStart.OfPatroniAsync),
+            NodeTrials.OnEachAsync(
+                state,
+                NodeTrials.SingleServers(deployment),
+                "PostgreSQL's data directory",
+                node => NextStart.CatchAsync(NextStart.OfDataDirectoryAsync(deployment, node, cancellation))),
             On(nodes.With(NodeRole.Postgres), "PostgreSQL", NextStart.OfPostgresAsync),
             On(nodes.With(NodeRole.Etcd), "etcd", NextStart.OfEtcdAsync),
             On(NodeTrials.Poolers(deployment), "PgBouncer", NextStart.OfPoolerAsync),

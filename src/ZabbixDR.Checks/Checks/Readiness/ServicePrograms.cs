@@ -73,7 +73,7 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
 
         var fault = name switch
         {
-            InstalledService.Postgres => AgainstDataDirectory(node, service),
+            InstalledService.Postgres => AgainstDataDirectory(state, node, service),
             InstalledService.Etcd => AgainstRunningEtcd(state, node, version),
             InstalledService.Zabbix => AgainstSchema(node, version, service.DataVersion),
             InstalledService.PgBackRest =>
@@ -83,7 +83,7 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
         return fault ?? Verdict.Pass(node, "a version that fits", main.Text);
     }
 
-    private static DrCheck? AgainstDataDirectory(string? node, InstalledService service)
+    private static DrCheck? AgainstDataDirectory(DeploymentState state, string? node, InstalledService service)
     {
         var data = service.DataVersion.Value?.Major;
         return data is null || service.Programs.FirstOrDefault(one => one.Version?.Major != data) is not { } other
@@ -94,7 +94,7 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
                 other.Text,
                 $"PostgreSQL's program {other.Path} has version {other.Version?.Major}, and the data "
                 + $"directory has {data}",
-                $"Install PostgreSQL {data} on {node}, or correct postgresql.bin_dir in Patroni's configuration.");
+                $"Install PostgreSQL {data} on {node}, or correct {LayoutAdvice.Of(state.Topology).BinDirectory}.");
     }
 
     // The cluster has the minor version of its oldest member. etcd refuses to go below it, or to skip one.

@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest;
@@ -14,12 +15,18 @@ internal sealed record UnitEnablement(string Unit, string LoadState, string File
 {
     /// <summary>The restart policy of a Zabbix server in an HA cluster; null for other units.</summary>
     public string? HaRestart { get; init; }
+
+    /// <summary>The word in start.conf of a PostgreSQL instance on Debian; null for other units.</summary>
+    public string? StartMode { get; init; }
 }
 
 /// <summary>Each service comes back after a reboot.</summary>
 internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
 {
     private const string Expected = "enabled";
+
+    // At boot, this unit starts each Debian instance whose start.conf says auto (postgresql-generator).
+    private const string DebianParent = "postgresql.service";
 
     public override string Id => "service.enabled";
 
@@ -41,6 +48,7 @@ internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
     {
         var topology = state.Topology;
         var paths = new NodePaths(topology, PlatformLayout.Debian);
+        var instance = DebianCluster.OfUnit(paths.DatabaseUnit);
         var haUnit = topology.NodesWith(NodeRole.ZabbixServer).Skip(1).Any() ? paths.ZabbixServerUnit : null;
         var nodes = context.Deployment.Nodes.All.Where(node => UnitsOf(node).Length > 0 || MayServe(node));
         return NodeTrials.OnEachAsync<UnitEnablement[]>(state, nodes, "the units", async node =>
@@ -53,9 +61,13 @@ internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
 
             var shown = await UnitProperties.ReadAsync(node, units, "LoadState,UnitFileState,Restart", cancellation)
                 .ConfigureAwait(false);
+            var start = instance is not null && units.Contains(paths.DatabaseUnit)
+                ? await ReadStartModeAsync(node, instance, cancellation).ConfigureAwait(false)
+                : null;
             return [.. units.Zip(shown, (unit, own) => new UnitEnablement(unit, own["LoadState"], own["UnitFileState"])
             {
                 HaRestart = unit == haUnit ? own["Restart"] : null,
+                StartMode = unit == paths.DatabaseUnit ? start : null,
             })];
         });
 
@@ -77,9 +89,18 @@ internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
         string[] UnitsOf(INode node) =>
         [
             .. node.Definition.Roles.SelectMany(role => role == NodeRole.Postgres
-                ? new[] { topology.Patroni is null ? null : paths.PatroniUnit, topology.Pooler?.Unit }
+                ? new[] { paths.DatabaseUnit, instance is null ? null : DebianParent, topology.Pooler?.Unit }
                 : [paths.UnitOf(role)]).OfType<string>(),
         ];
+    }
+
+    // Without the file, or without a word in it, pg_ctlcluster assumes auto.
+    private static async Task<string> ReadStartModeAsync(INode node, DebianCluster instance, CancellationToken stop)
+    {
+        var text = await NodeFiles.ReadTextAsync(node, $"{instance.ConfigDirectory}/start.conf", stop, user: null)
+            .ConfigureAwait(false);
+        var words = (text ?? "").Split('\n').Select(line => line.Split('#')[0].Trim());
+        return SafeText.Of(words.FirstOrDefault(word => word.Length > 0) ?? "auto");
     }
 
     private static DrCheck EvaluateUnit(string? node, UnitEnablement unit) => unit switch
@@ -90,6 +111,13 @@ internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
             unit.LoadState,
             $"{unit.Unit} cannot be started: systemd says {unit.LoadState}",
             $"Restore or unmask the unit. On {node}, systemctl status {unit.Unit} shows the cause."),
+        { StartMode: "auto" } => Verdict.Pass(node, Expected, $"{unit.Unit} starts with {DebianParent}"),
+        { StartMode: "disabled" } or { StartMode: not null, FileState: not "enabled" } => Verdict.Warn(
+            node,
+            Expected,
+            unit.StartMode,
+            $"start.conf says {unit.StartMode}, so {unit.Unit} does not start after a reboot",
+            $"On {node}, write auto into {DebianCluster.OfUnit(unit.Unit)?.ConfigDirectory}/start.conf."),
         { FileState: "disabled" or "enabled-runtime" or "linked" or "linked-runtime" } => Verdict.Warn(
             node,
             Expected,

@@ -5,7 +5,7 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// <summary>A check that needs no facts besides the state.</summary>
 internal abstract class StateCheck : Check<ValueTuple>
 {
-    public override string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPostgres(topology);
 
     public sealed override IEnumerable<DrCheck> Evaluate(
         DeploymentState state, ValueTuple facts, CheckThresholds limits) => Evaluate(state, limits);

@@ -23,7 +23,7 @@ internal sealed class Wraparound : Check<IReadOnlyList<DatabaseAge>?>
     public override string Tries =>
         "Reads the transaction id age and the multixact age of each database on the primary.";
 
-    public override string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPostgres(topology);
 
     public override StateParts Parts => StateParts.ServerRoles;
 

@@ -13,7 +13,7 @@ internal sealed class ZabbixServers : StateCheck
 
     public override string Tries => "Reads from Zabbix's database when each Zabbix server last wrote its heartbeat.";
 
-    public override string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology)
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPostgres(topology)
         ?? (topology.NodesWith(NodeRole.ZabbixServer).Any()
             ? null
             : "no node in the topology file has the role zabbix-server");

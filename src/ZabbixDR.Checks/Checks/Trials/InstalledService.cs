@@ -19,6 +19,8 @@ internal sealed record InstalledService(IReadOnlyList<ProgramReading> Programs)
     public const string PgBackRest = "pgBackRest";
     public const string Zabbix = "Zabbix server";
 
+    private static readonly string[] s_ofInstance = ["postgres", "pg_ctl", "pg_controldata"];
+
     private static readonly string[] s_ofPostgres =
         ["postgres", "pg_ctl", "pg_controldata", "pg_isready", "pg_basebackup", "pg_rewind"];
 
@@ -36,6 +38,8 @@ internal sealed record InstalledService(IReadOnlyList<ProgramReading> Programs)
                 state, NodeTrials.Patronis(deployment), Patroni, node => OfRole(node, NodeRole.Postgres, "patroni")),
             NodeTrials.OnEachAsync(
                 state, NodeTrials.Patronis(deployment), Postgres, node => OfPostgresAsync(topology, node, stop)),
+            NodeTrials.OnEachAsync(
+                state, NodeTrials.SingleServers(deployment), Postgres, node => OfInstanceAsync(topology, node, stop)),
             NodeTrials.OnEachAsync(state, nodes.With(NodeRole.Etcd), Etcd, node => OfRole(node, NodeRole.Etcd, "etcd")),
             NodeTrials.OnEachAsync(
                 state,
@@ -88,6 +92,19 @@ internal sealed record InstalledService(IReadOnlyList<ProgramReading> Programs)
         return new(await ProgramReading.ReadAsync(node, own.User, own.Variables, programs, stop).ConfigureAwait(false))
         {
             DataVersion = new(ProgramReading.Parse(data ?? $"{topology.Postgres!.Version}")),
+        };
+    }
+
+    private static async Task<InstalledService> OfInstanceAsync(DrTopology topology, INode node, CancellationToken stop)
+    {
+        var paths = await ServiceFiles.PathsAsync(topology, node, stop).ConfigureAwait(false);
+        var (user, variables) = (topology.Postgres!.User, new Dictionary<string, string>());
+        var programs = s_ofInstance.Select(name => $"{paths.PostgresBinDirectory}/{name}").ToList();
+        var data = await NodeFiles.ReadTextAsync(node, $"{paths.PostgresDataDirectory}/PG_VERSION", stop, user)
+            .ConfigureAwait(false);
+        return new(await ProgramReading.ReadAsync(node, user, variables, programs, stop).ConfigureAwait(false))
+        {
+            DataVersion = new(ProgramReading.Parse(data ?? $"{topology.Postgres.Version}")),
         };
     }
 

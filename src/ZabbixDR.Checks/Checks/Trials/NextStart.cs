@@ -54,11 +54,17 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
             return new(faults);
         }
 
-        var found = await Task.WhenAll(
-            NodeFiles.StatAsync(node, $"{data}/PG_VERSION", stop, own.User),
-            NodeFiles.StatAsync(node, $"{data}/.", stop, own.User)).ConfigureAwait(false);
-        var fault = found is [not null, { } folder] ? DataDirectoryFault(folder, own.User) : "has no database";
+        var fault = await FindDataDirectoryFaultAsync(node, data, own.User, stop).ConfigureAwait(false);
         return new(fault is null ? faults : [.. faults, $"data_dir is {data}, which {fault}"]);
+    }
+
+    public static async Task<NextStart> OfDataDirectoryAsync(
+        DeploymentSession deployment, INode node, CancellationToken stop)
+    {
+        var paths = await ServiceFiles.PathsAsync(deployment.Topology, node, stop).ConfigureAwait(false);
+        var (data, user) = (paths.PostgresDataDirectory!, deployment.Topology.Postgres!.User);
+        var fault = await FindDataDirectoryFaultAsync(node, data, user, stop).ConfigureAwait(false);
+        return new(fault is null ? [] : [$"{data} {fault}"]);
     }
 
     /// <summary>Why PostgreSQL would refuse a data directory (checkDataDir); null if it would not.</summary>
@@ -198,6 +204,15 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
         var lines = $"{answer.Error}\n{answer.Output}".Split('\n', StringSplitOptions.RemoveEmptyEntries);
         var line = Array.Find(lines, one => one.Contains("ERROR", StringComparison.Ordinal));
         return PgBackRestNoise().Replace(line ?? $"pgBackRest ends with {answer.ExitCode}", "");
+    }
+
+    private static async Task<string?> FindDataDirectoryFaultAsync(
+        INode node, string data, string user, CancellationToken stop)
+    {
+        var found = await Task.WhenAll(
+            NodeFiles.StatAsync(node, $"{data}/PG_VERSION", stop, user),
+            NodeFiles.StatAsync(node, $"{data}/.", stop, user)).ConfigureAwait(false);
+        return found is [not null, { } folder] ? DataDirectoryFault(folder, user) : "has no database";
     }
 
     // On a standby, nothing else shows such a file before it has to archive.

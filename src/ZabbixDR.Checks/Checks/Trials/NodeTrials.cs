@@ -35,6 +35,10 @@ internal static class NodeTrials
     public static IReadOnlyList<INode> Patronis(DeploymentSession deployment) =>
         deployment.Topology.Patroni is null ? [] : deployment.Nodes.With(NodeRole.Postgres);
 
+    /// <summary>The nodes on which systemd itself starts PostgreSQL.</summary>
+    public static IReadOnlyList<INode> SingleServers(DeploymentSession deployment) =>
+        deployment.Layout.Choose(cluster: [], singleServer: deployment.Nodes.With(NodeRole.Postgres));
+
     /// <summary>The nodes with pgBackRest.</summary>
     public static IReadOnlyList<INode> PgBackRests(DeploymentSession deployment) =>
         deployment.Topology.PgBackRest is null ? [] : RepositoryHost.AllWithPgBackRest(deployment);
@@ -64,6 +68,22 @@ internal static class NodeTrials
         var (member, node) = (state.MemberOf(server), server.Node);
         var host = member?.Host ?? (node.IsLocal ? state.Node(node.Name).HostName ?? node.Name : node.Address);
         return new DatabaseAddress(host, member?.Port ?? state.Topology.Postgres!.Port);
+    }
+
+    /// <summary>
+    /// The address of a server for its own host; null if it has no TCP port. The packages let a single server listen
+    /// only on localhost.
+    /// </summary>
+    public static DatabaseAddress? OwnAddressOf(DeploymentState state, ServerReading server)
+    {
+        var address = AddressOf(state, server);
+        if (server.Instance == default || server.Listeners.Value is not { } ports
+            || ports.Contains((address.Port, true)))
+        {
+            return address;
+        }
+
+        return ports.Contains((address.Port, false)) ? address with { Address = "localhost" } : null;
     }
 
     /// <error>A check needs a node on which the module cannot log in.</error>

@@ -38,9 +38,10 @@ internal sealed class ZabbixLoginTrials(
             _own.Add(await TryOwnAsync(address).ConfigureAwait(false));
         }
 
+        // These are the ways after a failover. A single server has none, and often listens only on localhost.
         var targets = (
             from server in state.Servers
-            where addresses.Count > 0
+            where addresses.Count > 0 && server.Instance == default
             from address in AddressesOf(server)
             where !addresses.Any(used => used.Port == address.Port && ServerAt(used) == server)
             select (Server: server, Address: address)).ToList();
@@ -122,8 +123,9 @@ internal sealed class ZabbixLoginTrials(
         {
             LoginOutcome.StalePool =>
                 $"On {state.Primary?.Name ?? "the primary"}, run: systemctl restart {Pooler.Unit}",
-            LoginOutcome.ReadOnly => $"Make DBHost in {Zabbix.Path} lead to the primary: a load balancer must check "
-                + "Patroni's /primary. If it does lead there, turn default_transaction_read_only off.",
+            LoginOutcome.ReadOnly => $"Make DBHost in {Zabbix.Path} lead to the primary: "
+                + $"{LayoutAdvice.Of(state.Topology).FollowPrimary}. If it does lead there, turn "
+                + "default_transaction_read_only off.",
             _ => trial.Remedy,
         };
         return new ZabbixLogin(false, trial with { Remedy = remedy });

@@ -18,10 +18,14 @@ internal sealed record Estimate(TimeSpan? Value, bool IsMeasured, string Evidenc
     /// <summary>Whether there will be some loss, although nobody knows how much.</summary>
     public bool IsSome { get; init; }
 
+    /// <summary>Whether everything is lost, which misses any objective.</summary>
+    public bool IsTotal { get; init; }
+
     /// <summary>Compares it with an objective.</summary>
     public DrObjectiveStatus Against(TimeSpan? objective) => (objective, Value) switch
     {
         (null, _) => DrObjectiveStatus.NotSet,
+        _ when IsTotal => DrObjectiveStatus.Missed,
         (_, null) => IsSome && objective == TimeSpan.Zero ? DrObjectiveStatus.Missed : DrObjectiveStatus.Unknown,
         _ when Value > objective => DrObjectiveStatus.Missed,
         _ => IsMeasured ? DrObjectiveStatus.Met : DrObjectiveStatus.Unknown,

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Storage;
 using ZabbixDR.Engine.Recovery.EtcdQuorum;
 using ZabbixDR.Engine.Recovery.Everything;
 using ZabbixDR.Engine.Recovery.PointInTime;
@@ -8,6 +9,7 @@ using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Recovery.Switchback;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Evidence.Objectives;
 
@@ -23,6 +25,11 @@ public static class ReadObjectives
     private const string NoRun = "A recovery does more, and no run was measured.";
     private const string NoSite = "No single site can be lost in this way: ";
 
+    private static readonly FailureScenario[] s_ofCluster = Enum.GetValues<FailureScenario>();
+
+    private static readonly FailureScenario[] s_ofSingleServer =
+        [FailureScenario.ServerFailure, FailureScenario.DatabaseCorruption, FailureScenario.FullRebuild];
+
     /// <summary>Gives one result for each failure. Changes nothing.</summary>
     public static async Task<IReadOnlyList<DrRecoveryObjective>> RunAsync(
         DeploymentSession deployment, CancellationToken cancellation)
@@ -35,7 +42,7 @@ public static class ReadObjectives
     /// <summary>The results, from facts that were read.</summary>
     internal static IReadOnlyList<DrRecoveryObjective> Judge(ObjectiveFacts facts) =>
     [
-        .. from scenario in Enum.GetValues<FailureScenario>()
+        .. from scenario in facts.State.Topology.Layout().Choose(s_ofCluster, s_ofSingleServer)
            let objective = facts.State.Topology.Objectives.FirstOrDefault(one => one.Scenario == scenario)
            let expected = Expect(facts, scenario)
            select new DrRecoveryObjective
@@ -79,7 +86,7 @@ public static class ReadObjectives
                         : Drill(facts));
             default:
                 return (
-                    SinceKeptSet(facts.State) ?? Unarchived(facts),
+                    WithHost(state) ?? SinceKeptSet(facts.State) ?? Unarchived(facts),
                     Run(facts, "Restore-DrCluster", Is<ClusterRestoreRequest>) is { Value: not null } rebuild
                         ? rebuild
                         : Drill(facts));
@@ -220,6 +227,17 @@ public static class ReadObjectives
             $"The newest backup takes {Ages.Text(estimated)} at the pace of the last restore drill. {NoRun}"),
         { Elapsed: var elapsed } => Estimate.AtLeast(
             elapsed, $"The last restore drill took {Ages.Text(elapsed)}. {NoRun}"),
+    };
+
+    private static Estimate? WithHost(DeploymentState state) => state.Readings.Storage switch
+    {
+        { Unknown: { } failure } => Estimate.Unknown(failure.Message),
+        { Value: { IsLostWithHost: true } storage } =>
+            Estimate.Unknown($"The loss of {storage.Host} loses {storage.Loss(null)}.") with
+            {
+                IsTotal = storage.OfRepositories == StoragePlace.DatabaseDisk,
+            },
+        _ => null,
     };
 
     private static Estimate? SinceKeptSet(DeploymentState state) => state.Backups.Value?.LastResortOf(null) is { } kept

@@ -22,7 +22,7 @@ internal static class ChecksSection
             _ => (Tone.Unknown, "Not known", "Not all checks could be done, so nobody knows if a recovery would work."),
         };
         var given = summary.Checks.ToLookup(check => check.Id);
-        var missing = ReadinessChecks.Ids.Where(id => !ReadinessSummary.IsWhole([.. given[id]]))
+        var missing = ReadinessChecks.IdsOf(facts.Topology).Where(id => !ReadinessSummary.IsWhole([.. given[id]]))
             .Select(id => given.Contains(id) ? $"{id} (in part)" : id).ToList();
         var checkedAt = facts.CheckedAt ?? facts.At;
         var isOld = facts.At - checkedAt > s_current;

@@ -61,7 +61,7 @@ public static class ExportReport
     private static async Task<ReportFacts> ReadAsync(
         DeploymentSession deployment, IReadOnlyList<DrCheck>? checks, CancellationToken cancellation)
     {
-        var parts = StateParts.All | CheckScope.PartsOf(ReadinessChecks.Ids);
+        var parts = StateParts.All | CheckScope.PartsOf(deployment.Topology, ReadinessChecks.Ids);
         var scope = new CheckScope(deployment, CheckThresholds.Of(deployment.Topology), parts, cancellation);
         await using (scope.ConfigureAwait(false))
         {

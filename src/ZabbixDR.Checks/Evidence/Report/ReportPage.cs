@@ -18,7 +18,7 @@ internal static class ReportPage
         [
             Findings("Fix first", [.. findings.Take(first)]),
             Html.If(findings.Count > first, $"<p><a href=\"#more\">More warnings</a> follow the recoveries.</p>"),
-            Section("Sites", SitesSection.Of(facts)),
+            Section(SitesSection.Heading(facts.Topology), SitesSection.Of(facts)),
             Section("Recovery windows", WindowsSection.Of(facts)),
             Section("Backups", BackupsSection.Of(facts)),
             Section("Recovery objectives", ObjectivesSection.Of(facts)),

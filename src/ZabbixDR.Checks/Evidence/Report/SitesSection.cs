@@ -15,7 +15,7 @@ internal static class SitesSection
             return Tone.Unread([facts.Status.Unknown?.Message]);
         }
 
-        var sites = facts.Topology.Sites.Select(site => site.Name).ToList();
+        var sites = facts.Topology.Sites.Select(site => facts.Topology.ShownSite(site.Name)).ToList();
         (string Name, (string Kind, string Text) State, Func<DrNodeStatus, bool> Has)[] all =
         [
             ("Zabbix", Zabbix(status), node => node.Roles.Contains(NodeRole.ZabbixServer)),
@@ -26,7 +26,7 @@ internal static class SitesSection
         var rows = all.Where(row => status.Nodes.Any(row.Has)).ToList();
         var height = 1 + (2 * rows.Count);
         var frames = sites.Select((site, at) => Html.Of(
-            $"<div class=\"site\" style=\"grid-area:1/{at + 1}/span {height}\"><b>Site {site}</b></div>"));
+            $"<div class=\"site\" style=\"grid-area:1/{at + 1}/span {height}\"><b>{Caption(site)}</b></div>"));
         var links = rows.Select((row, at) => Html.Of($"""
             <div class="link {row.State.Kind}" style="grid-row:{2 + (2 * at)}">
             <span><b>{row.Name}</b> {row.State.Text}</span></div>
@@ -42,6 +42,10 @@ internal static class SitesSection
             {Tone.Unread(status.Unread)}
             """;
     }
+
+    public static string Heading(DrTopology topology) => topology.Layout().Choose("Sites", "Hosts");
+
+    private static string Caption(string site) => site is "" ? "Single server" : $"Site {site}";
 
     private static (string Kind, string Text) Zabbix(DrStatus status)
     {
@@ -59,6 +63,7 @@ internal static class SitesSection
         _ when status.Nodes.Count(node => node.AcceptsWrites is true) > 1 => ("bad", "split brain"),
         { Primary: null, IsPrimaryUnknown: true } => ("unknown", "primary not known"),
         { Primary: null } => ("bad", "no primary"),
+        { IsSingleServer: true } => ("main", $"its host's loss costs {status.LossWithHost ?? "an unknown amount"}"),
         { SyncStandbys: null } => ("unknown", "replication not known"),
         { SyncStandbys: [] } => ("warn", "no synchronous standby"),
         { SyncStandbys: { } standbys } => ("main", $"synchronous to {string.Join(", ", standbys)}"),

@@ -194,7 +194,7 @@ internal sealed class NodeDiagnosis(DeploymentSession deployment, DeploymentStat
         NodeRole.ZabbixServer =>
             state.Zabbix.ReportOf(node.Name) is { Status: ZabbixHaStatus.Standby } own && !ZabbixRules.IsDown(own),
         _ => state.Servers.FirstOrDefault(one => one.Name == node.Name) is { Facts.Value: { } facts } server
-            && state.MemberOf(server) is { IsAnswering: true, Host: not null }
+            && (server.Instance.Value is not null || state.MemberOf(server) is { IsAnswering: true, Host: not null })
             && (server == state.Primary ? Archives(facts.Archiver) : state.IsFollowing(server)),
     };
 

@@ -135,6 +135,6 @@ public sealed class TestDrReadinessCommand : ThresholdsCmdlet
         }
     }
 
-    private static IReadOnlyList<string> Matching(string[] included, string[] excluded) => ReadinessChecks.Matching(
-        included, excluded, pattern => WildcardPattern.Get(pattern, WildcardOptions.IgnoreCase).IsMatch);
+    private IReadOnlyList<string> Matching(string[] included, string[] excluded) => ReadinessChecks.Matching(
+        Deployment.Topology, included, excluded, id => WildcardPattern.Get(id, WildcardOptions.IgnoreCase).IsMatch);
 }

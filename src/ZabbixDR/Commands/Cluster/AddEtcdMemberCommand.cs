@@ -37,6 +37,7 @@ namespace ZabbixDR.Commands.Cluster;
 /// <seealso cref="Recovery.RepairEtcdQuorumCommand"/>
 [Cmdlet(VerbsCommon.Add, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdMember))]
+[NeedsCluster]
 public sealed class AddEtcdMemberCommand : DeploymentCmdlet
 {
     /// <summary>Name of the node. It must have the role etcd in the topology.</summary>

@@ -29,6 +29,7 @@ namespace ZabbixDR.Commands.Cluster;
 /// <seealso cref="RemoveEtcdMemberCommand"/>
 [Cmdlet(VerbsCommon.Get, "EtcdMember")]
 [OutputType(typeof(EtcdMember))]
+[NeedsCluster]
 public sealed class GetEtcdMemberCommand : NamedCmdlet
 {
     /// <summary>Members, by id, by name in etcd or by node. Wildcards are permitted. Default: all members.</summary>

@@ -25,6 +25,7 @@ namespace ZabbixDR.Commands.Cluster;
 /// <seealso cref="InvokePatroniSwitchoverCommand"/>
 [Cmdlet(VerbsCommon.Get, "PatroniCluster")]
 [OutputType(typeof(PatroniCluster))]
+[NeedsCluster]
 public sealed class GetPatroniClusterCommand : DeploymentCmdlet
 {
     /// <inheritdoc/>

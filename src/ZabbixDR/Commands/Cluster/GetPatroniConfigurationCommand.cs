@@ -23,6 +23,7 @@ namespace ZabbixDR.Commands.Cluster;
 /// <seealso cref="RestartPatroniMemberCommand"/>
 [Cmdlet(VerbsCommon.Get, "PatroniConfiguration")]
 [OutputType(typeof(PatroniConfiguration))]
+[NeedsCluster]
 public sealed class GetPatroniConfigurationCommand : DeploymentCmdlet
 {
     /// <inheritdoc/>

@@ -23,6 +23,7 @@ namespace ZabbixDR.Commands.Cluster;
 /// <seealso cref="ResetPatroniMemberCommand"/>
 [Cmdlet(VerbsCommon.Get, "PatroniMember")]
 [OutputType(typeof(PatroniMember))]
+[NeedsCluster]
 public sealed class GetPatroniMemberCommand : NamedCmdlet
 {
     /// <summary>Names of the members. Wildcards are permitted. Default: all members.</summary>

@@ -27,6 +27,7 @@ namespace ZabbixDR.Commands.Cluster;
 /// <seealso cref="Recovery.InvokeDrSwitchbackCommand"/>
 [Cmdlet(VerbsCommon.Get, "PgReplicationStatus")]
 [OutputType(typeof(PgStandby))]
+[NeedsCluster]
 public sealed class GetPgReplicationStatusCommand : NamedCmdlet
 {
     /// <summary>Names of the standbys or of their nodes. Wildcards are permitted. Default: all standbys.</summary>

@@ -30,6 +30,7 @@ namespace ZabbixDR.Commands.Cluster;
 /// <seealso cref="Recovery.InvokeDrFailoverCommand"/>
 [Cmdlet(VerbsLifecycle.Invoke, "PatroniSwitchover", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(PatroniSwitchover))]
+[NeedsCluster]
 public sealed class InvokePatroniSwitchoverCommand : DeploymentCmdlet
 {
     /// <summary>New leader. Default: of the members that can take over, the one that is least behind.</summary>

@@ -28,6 +28,7 @@ namespace ZabbixDR.Commands.Cluster;
 /// <seealso cref="AddEtcdMemberCommand"/>
 /// <seealso cref="Recovery.RepairEtcdQuorumCommand"/>
 [Cmdlet(VerbsCommon.Remove, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
+[NeedsCluster]
 public sealed class RemoveEtcdMemberCommand : DeploymentCmdlet
 {
     private readonly List<string> _ids = [];

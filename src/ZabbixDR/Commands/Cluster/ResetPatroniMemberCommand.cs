@@ -37,6 +37,7 @@ namespace ZabbixDR.Commands.Cluster;
 /// <seealso cref="Recovery.RestoreDrSiteCommand"/>
 [Cmdlet(VerbsCommon.Reset, "PatroniMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(PatroniReset))]
+[NeedsCluster]
 public sealed class ResetPatroniMemberCommand : DeploymentCmdlet
 {
     private readonly List<string> _names = [];

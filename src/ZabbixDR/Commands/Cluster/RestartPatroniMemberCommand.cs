@@ -28,6 +28,7 @@ namespace ZabbixDR.Commands.Cluster;
 /// <seealso cref="InvokePatroniSwitchoverCommand"/>
 [Cmdlet(VerbsLifecycle.Restart, "PatroniMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(PatroniRestart))]
+[NeedsCluster]
 public sealed class RestartPatroniMemberCommand : DeploymentCmdlet
 {
     private readonly List<string> _names = [];

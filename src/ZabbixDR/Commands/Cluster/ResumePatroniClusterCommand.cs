@@ -22,6 +22,7 @@ namespace ZabbixDR.Commands.Cluster;
 /// <seealso cref="GetPatroniClusterCommand"/>
 [Cmdlet(VerbsLifecycle.Resume, "PatroniCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
 [OutputType(typeof(PatroniCluster))]
+[NeedsCluster]
 public sealed class ResumePatroniClusterCommand : PatroniClusterCmdlet
 {
     /// <inheritdoc/>

@@ -29,6 +29,7 @@ namespace ZabbixDR.Commands.Cluster;
 /// <seealso cref="RestartPatroniMemberCommand"/>
 [Cmdlet(VerbsCommon.Set, "PatroniConfiguration", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
 [OutputType(typeof(PatroniConfiguration))]
+[NeedsCluster]
 public sealed class SetPatroniConfigurationCommand : PatroniClusterCmdlet
 {
     /// <summary>Time after which the leader lock expires if it is not renewed, such as 30s.</summary>

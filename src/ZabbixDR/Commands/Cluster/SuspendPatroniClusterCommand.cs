@@ -24,6 +24,7 @@ namespace ZabbixDR.Commands.Cluster;
 /// <seealso cref="GetPatroniClusterCommand"/>
 [Cmdlet(VerbsLifecycle.Suspend, "PatroniCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(PatroniCluster))]
+[NeedsCluster]
 public sealed class SuspendPatroniClusterCommand : PatroniClusterCmdlet
 {
     /// <inheritdoc/>

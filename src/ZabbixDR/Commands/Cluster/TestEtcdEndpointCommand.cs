@@ -35,6 +35,7 @@ namespace ZabbixDR.Commands.Cluster;
 /// <seealso cref="Recovery.RepairEtcdQuorumCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdEndpoint")]
 [OutputType(typeof(EtcdEndpoint))]
+[NeedsCluster]
 public sealed class TestEtcdEndpointCommand : NamedCmdlet
 {
     /// <summary>Names of the members in the topology. Wildcards are permitted. Default: all members.</summary>

@@ -52,6 +52,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(VerbsLifecycle.Invoke, "DrFailover", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(DrRun))]
+[NeedsCluster]
 public sealed class InvokeDrFailoverCommand : RunCmdlet
 {
     /// <summary>Site that is left, where the service continues.</summary>

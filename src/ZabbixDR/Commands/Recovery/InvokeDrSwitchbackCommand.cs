@@ -37,6 +37,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(VerbsLifecycle.Invoke, "DrSwitchback", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(DrRun))]
+[NeedsCluster]
 public sealed class InvokeDrSwitchbackCommand : RunCmdlet
 {
     /// <summary>Site that takes over.</summary>

@@ -58,6 +58,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(VerbsDiagnostic.Repair, "EtcdQuorum", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(DrRun))]
+[NeedsCluster]
 public sealed class RepairEtcdQuorumCommand : RunCmdlet
 {
     /// <summary>

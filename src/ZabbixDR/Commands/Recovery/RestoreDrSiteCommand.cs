@@ -63,6 +63,7 @@ namespace ZabbixDR.Commands.Recovery;
     VerbsData.Restore, "DrSite",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = "Site")]
 [OutputType(typeof(DrRun))]
+[NeedsCluster]
 public sealed class RestoreDrSiteCommand : RunCmdlet
 {
     /// <summary>Name of the site. All its nodes are checked, and the lost ones rebuilt.</summary>

@@ -90,6 +90,7 @@ namespace ZabbixDR.Commands.Recovery;
     VerbsData.Restore, "EtcdSnapshot",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = "Snapshot")]
 [OutputType(typeof(DrRun))]
+[NeedsCluster]
 public sealed class RestoreEtcdSnapshotCommand : RunCmdlet
 {
     /// <summary>Path of the snapshot file, on the management host or on the node in -Node.</summary>

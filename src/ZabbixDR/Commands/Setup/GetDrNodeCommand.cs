@@ -71,7 +71,7 @@ public sealed class GetDrNodeCommand : ObservedNodesCmdlet
             }
             else
             {
-                WriteObject(outcome.Value);
+                WriteObject(outcome.Value! with { Site = topology.ShownSite(outcome.Value.Site) });
             }
         }
     }

@@ -36,6 +36,7 @@ namespace ZabbixDR.Commands.Snapshots;
 /// <seealso cref="Recovery.RestoreEtcdSnapshotCommand"/>
 [Cmdlet(VerbsCommon.Get, "EtcdSnapshot")]
 [OutputType(typeof(EtcdSnapshotFile))]
+[NeedsCluster]
 public sealed class GetEtcdSnapshotCommand : NamedCmdlet
 {
     /// <summary>Names of the files. Wildcards are permitted. Default: all files.</summary>

@@ -31,6 +31,7 @@ namespace ZabbixDR.Commands.Snapshots;
 /// <seealso cref="SaveEtcdSnapshotCommand"/>
 [Cmdlet(VerbsCommon.Remove, "EtcdSnapshot", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdSnapshotFile))]
+[NeedsCluster]
 public sealed class RemoveEtcdSnapshotCommand : StoreCmdlet
 {
     private readonly List<EtcdSnapshotFile> _asked = [];

@@ -35,6 +35,7 @@ namespace ZabbixDR.Commands.Snapshots;
 /// <seealso cref="Schedules.InstallDrScheduleCommand"/>
 [Cmdlet(VerbsData.Save, "EtcdSnapshot", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
 [OutputType(typeof(EtcdSnapshot))]
+[NeedsCluster]
 public sealed class SaveEtcdSnapshotCommand : StoreCmdlet
 {
     /// <summary>

@@ -33,6 +33,7 @@ namespace ZabbixDR.Commands.Snapshots;
 /// <seealso cref="Recovery.RestoreEtcdSnapshotCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdSnapshot")]
 [OutputType(typeof(EtcdSnapshotCheck))]
+[NeedsCluster]
 public sealed class TestEtcdSnapshotCommand : DeploymentCmdlet
 {
     private CheckSnapshotCopies? _copies;

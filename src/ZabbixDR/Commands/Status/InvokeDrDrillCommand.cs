@@ -40,6 +40,7 @@ namespace ZabbixDR.Commands.Status;
 /// <seealso cref="Evidence.GetDrRecoveryObjectiveCommand"/>
 [Cmdlet(VerbsLifecycle.Invoke, "DrDrill", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
 [OutputType(typeof(DrDrill))]
+[NeedsCluster]
 public sealed class InvokeDrDrillCommand : DeploymentCmdlet
 {
     /// <summary>Site that is assumed to be lost. Default: the site of the primary.</summary>

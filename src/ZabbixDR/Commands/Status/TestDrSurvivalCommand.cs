@@ -38,6 +38,7 @@ namespace ZabbixDR.Commands.Status;
 /// <seealso cref="Evidence.GetDrRecoveryObjectiveCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "DrSurvival")]
 [OutputType(typeof(DrSurvival))]
+[NeedsCluster]
 public sealed class TestDrSurvivalCommand : StatusCmdlet
 {
     private readonly NameFilter _names = new();

@@ -25,8 +25,24 @@ public abstract class DeploymentCmdlet : AsyncCmdlet
     public virtual string? Topology { get; set; }
 
     /// <summary>The deployment.</summary>
-    /// <exception cref="DrException"><c>NotConnected</c>, and those of reading the topology.</exception>
-    protected DeploymentSession Deployment => Topology is null
+    /// <exception cref="DrException">
+    /// <c>NotConnected</c>, <c>ClusterRequired</c>, and those of reading the topology.
+    /// </exception>
+    protected DeploymentSession Deployment
+    {
+        get
+        {
+            var deployment = Session;
+            if (GetType().IsDefined(typeof(NeedsClusterAttribute), inherit: true))
+            {
+                deployment.RequireCluster();
+            }
+
+            return deployment;
+        }
+    }
+
+    private DeploymentSession Session => Topology is null
         ? _connected = DeploymentStore.Current ?? throw NotConnected()
         : _own ??= DeploymentSession.Open(FileSystemPath(Topology), Login.With(null, acceptNewHostKey: false));
 

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Checks.Readiness;
 
 namespace ZabbixDR.Engine.Tests.Checks.Readiness;
@@ -11,5 +12,6 @@ public sealed class LogLanguageTests
     [InlineData("", true, CheckStatus.Warn)]
     [InlineData("de_DE.UTF-8", false, CheckStatus.Warn)]
     public void Another_language_is_a_warning(string locale, bool isTranslated, CheckStatus expected) => Assert.Equal(
-        expected, new LogLanguage().Evaluate(new("a", "A", "local", null, []), (locale, isTranslated), new()).Status);
+        expected,
+        new LogLanguage(LayoutAdvice.Cluster).Evaluate(new("a", "A", "local", null, []), (locale, isTranslated), new()).Status);
 }

@@ -21,7 +21,8 @@ public sealed class NodeProgramsPresentTests
         {
             var context = new CheckContext(null!, new CheckThresholds(), CancellationToken.None);
 
-            var check = await new NodeProgramsPresent().AskAsync(context, node, CancellationToken.None);
+            var check = await new NodeProgramsPresent(LayoutAdvice.Cluster)
+                .AskAsync(context, node, CancellationToken.None);
 
             Assert.Single(check.Actual!.Split("; "), line => line.StartsWith("Python 3", StringComparison.Ordinal));
         }

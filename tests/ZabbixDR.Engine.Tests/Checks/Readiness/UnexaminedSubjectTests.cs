@@ -25,7 +25,7 @@ public sealed class UnexaminedSubjectTests
     [InlineData("etcd.endpoints", "etcd-2")]
     public void A_host_that_does_not_answer_gets_an_error_row(string id, string host)
     {
-        var check = (StateCheck)ReadinessChecks.With([id]).Single();
+        var check = (StateCheck)ReadinessChecks.With(s_healthy.Topology, [id]).Single();
 
         Assert.Contains(check.Rows(s_healthy.Without(host)), IsErrorOfHost);
         Assert.DoesNotContain(check.Rows(s_healthy), IsErrorOfHost);
@@ -38,7 +38,7 @@ public sealed class UnexaminedSubjectTests
     {
         var state = s_healthy.Without([.. s_healthy.Nodes.Select(node => node.Name)])
             .Where(all => all with { Backups = new(null, SampleAnswers.Silence) });
-        var checks = ReadinessChecks.With(ReadinessChecks.Ids).OfType<StateCheck>()
+        var checks = ReadinessChecks.Of(s_healthy.Topology).OfType<StateCheck>()
             .Where(check => check.Parts != StateParts.None);
 
         Assert.All(checks, check =>
@@ -58,7 +58,7 @@ public sealed class UnexaminedSubjectTests
         ];
 
         Assert.All(
-            ReadinessChecks.With(ReadinessChecks.Ids).OfType<StateCheck>(),
+            ReadinessChecks.Of(s_healthy.Topology).OfType<StateCheck>(),
             check => Assert.All(samples, sample => Assert.NotEmpty(check.Rows(sample))));
     }
 

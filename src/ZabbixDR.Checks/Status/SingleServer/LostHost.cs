@@ -1,0 +1,86 @@
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Storage;
+using ZabbixDR.Engine.Postgres;
+
+namespace ZabbixDR.Engine.Status.SingleServer;
+
+/// <summary>The host of a single server is gone, or a new one has taken its place.</summary>
+internal static class LostHost
+{
+    private static readonly CmdletCall s_rebuild = new("Restore-DrCluster");
+
+    public static ScenarioDraft? DoesNotAnswer(Situation now) => now.SilentServers is not [var host] ? null
+        : now.Scenario($"The database host {host} does not answer", "nothing", "") with
+        {
+            Scenario = FailureScenario.FullRebuild,
+            Cause = host.Reason,
+            Loses = $"nothing if {host} comes back with its disks. Otherwise {LossOfRebuild(now.State, host)}",
+            Decision = $"Find out whether {host} is off, and switch it on. Only if it is gone for good, install the "
+                + "same packages on a new host at its address, and rebuild it.",
+            Next = s_rebuild,
+            Note = now.Silent.Count < now.State.Nodes.Count
+                ? null
+                : "The management host may have lost its network. Check from another host before you act.",
+        };
+
+    /// <summary>
+    /// A package starts an empty instance on a new host. That looks like a running server whose archiving is off, and
+    /// the usual advice would back it up into the repository of the lost one.
+    /// </summary>
+    public static ScenarioDraft? LacksDatabase(Situation now)
+    {
+        var state = now.State;
+        if (state.Primary is not { Facts.Value.Status: { } status } server
+            || server.HaNodes.Unknown is not { Id: PostgresErrors.DatabaseMissingId } failure)
+        {
+            return null;
+        }
+
+        var name = state.Topology.Postgres!.Database;
+        if (state.Backups.Value?.BackupsOf(status.SystemIdentifier).Any() is not true)
+        {
+            return Rebuild(now, $"PostgreSQL on {server} has no database {name}, and no backup of it is known") with
+            {
+                Cause = failure.Finding,
+                Decision = "Make sure that this is a new or emptied host, and that postgres.database is right.",
+            };
+        }
+
+        const string Loss = "what was committed after the target that you choose";
+        return now.Scenario($"The database {name} on {server} is gone", "nothing", Loss) with
+        {
+            Scenario = FailureScenario.DatabaseCorruption,
+            Cause = failure.Finding,
+            Decision = "Make sure that postgres.database is right. If the database was dropped, choose a time before "
+                + "that for Restore-PgPointInTime. -Latest would drop it again.",
+            Next = new CmdletCall("Get-PgRecoveryWindow"),
+        };
+    }
+
+    /// <summary>The advice for a host that answers, and has neither the data nor a way to its backups.</summary>
+    public static ScenarioDraft Rebuild(Situation now, string title) =>
+        now.Scenario(title, "nothing", LossOfRebuild(now.State, now.State.Node(now.State.Servers[0].Name))) with
+        {
+            Scenario = FailureScenario.FullRebuild,
+            Next = s_rebuild,
+        };
+
+    /// <summary>What a recovery from the archive alone loses, as far as the repositories can be read.</summary>
+    public static string LossAfterArchive(DeploymentState state) => state.Backups.Value switch
+    {
+        { } content when content.LastResortOf(null) is { } kept => LostData.LossAfter(kept),
+        { } content when content.Databases.MaxBy(one => (one.Id, one.LastSegment))?.LastSegment is { } segment =>
+            $"what was committed after {segment}, the last archived WAL segment",
+        _ => "what was not archived; the repository cannot be read now to tell how much",
+    };
+
+    // The old host cannot be asked any more where a directory was stored.
+    private static string LossOfRebuild(DeploymentState state, NodeReading host) =>
+        RepositoryRules.In(state.Topology) switch
+        {
+            [] => "everything: there is no repository",
+            var all when state.Backups.Value?.Backups.Count > 0 || all.Any(one => HostStorage.IsElsewhere(one, host)) =>
+                LossAfterArchive(state),
+            _ => "what was not archived, or everything if the repository was on the lost disks",
+        };
+}

@@ -1,0 +1,144 @@
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Diagnosis;
+using ZabbixDR.Engine.Postgres;
+
+namespace ZabbixDR.Engine.Status.SingleServer;
+
+/// <summary>A single server's host answers, but PostgreSQL accepts no writes.</summary>
+internal static class StoppedServer
+{
+    private const string NothingIfItStarts = "nothing if it starts";
+
+    private static readonly CmdletCall s_recover = new CmdletCall("Restore-PgPointInTime").With("Latest");
+
+    public static ScenarioDraft? Evaluate(Situation now)
+    {
+        var (state, server) = (now.State, now.State.Servers[0]);
+        if (state.Primary is not null || state.Node(server.Name).Service(NodeRole.Postgres) is not { } service)
+        {
+            return null;
+        }
+
+        var scenario = now.Scenario($"PostgreSQL on {server} does not run", "nothing", NothingIfItStarts) with
+        {
+            Cause = Causes.Join(Causes.OfDisk(state, server.Name), Causes.Of(server.Name, service)),
+        };
+        var full = NodeDisks.FindFull(state, server.Name);
+        return service switch
+        {
+            _ when server.Facts.Value is not null => InRecovery(now, service),
+            _ when full is not null && NodeDisks.HoldsData(state, server.Name, full) =>
+                FullDisk.Of(now, server.Name, $"{scenario.Title}: its disk is full") with { Loses = NothingIfItStarts },
+            { HasData: false } => WithoutData(now, service, scenario),
+            { IsConfigured: false } => scenario with
+            {
+                Title = $"{scenario.Title}: its postgresql.conf is missing",
+                Next = NextCommand.RestoreConfiguration([server.Name]),
+            },
+            { Error.Value.NeedsNewData: true } =>
+                Recover(now, scenario with { Title = $"PostgreSQL on {server} cannot start: its data is damaged" }),
+            _ when server.Postgres.IsStarting => Starting(now, service, scenario),
+            _ => Start(now, service, scenario),
+        };
+    }
+
+    /// <summary>Commits wait for a synchronous standby that is gone. No program lifts that here.</summary>
+    public static ScenarioDraft? WaitsForStandby(Situation now)
+    {
+        if (now.State.Primary is not { Facts.Value: { SynchronousStandbyNames: [_, ..] names } facts } server
+            || facts.Senders.Count(one => one.State is PgSyncState.Sync or PgSyncState.Quorum)
+                >= StandbyNames.Parse(names).Needed
+            || CommitLoss.OfSettings(now.State, server).IsPossible is true)
+        {
+            return null;
+        }
+
+        var title = $"{server} accepts no commit: there is no synchronous standby";
+        string[] statements = ["ALTER SYSTEM SET synchronous_standby_names = ''", "SELECT pg_reload_conf()"];
+        return now.Scenario(title, "commits resume when the standby is back", "nothing: nothing is committed") with
+        {
+            Cause = $"synchronous_standby_names is {names}",
+            Decision = "Bring the standby back, or accept commits without one.",
+            Next = RefusedWork.Sql(now, Psql.MaintenanceDatabase, statements),
+        };
+    }
+
+    // Debian's unit ignores a failed start. So the cause is only in the server's log, and the advice asks again.
+    private static ScenarioDraft Start(Situation now, ServiceReading service, ScenarioDraft scenario)
+    {
+        var node = now.State.Servers[0].Name;
+        var remedy = Causes.RemedyOf(now.State, node, NodeRole.Postgres);
+        var hasFailed = service is { ActiveState: not "inactive", Error.Value: not null };
+        var verb = service.ActiveState == "active" ? "restart" : "start";
+        return scenario with
+        {
+            Alone = service.IsLooping ? "systemd starts it again and again" : scenario.Alone,
+            Decision = remedy ?? (hasFailed ? "Correct what Cause names, unless the server was only killed." : null),
+            Next = NextCommand.Systemctl(now.State, node, service.Unit, verb),
+            Note = "Then run Get-DrScenario again: systemctl may report success although the start has failed."
+                + (remedy is null && hasFailed ? $" Only if the data is damaged, run {s_recover}." : ""),
+        };
+    }
+
+    private static ScenarioDraft Starting(Situation now, ServiceReading service, ScenarioDraft scenario)
+    {
+        var server = now.State.Servers[0];
+        return scenario with
+        {
+            Title = $"PostgreSQL on {server} accepts no connections yet",
+            Cause = Causes.Join(server.Postgres.Failure!.Finding, scenario.Cause),
+            Alone = "not known: it is starting or stopping. After a crash, it first replays its WAL",
+            Next = NextCommand.Watch,
+            Note = $"Its log shows the progress: {NextCommand.Log(now.State, server.Name, service)}",
+        };
+    }
+
+    private static ScenarioDraft InRecovery(Situation now, ServiceReading service)
+    {
+        var server = now.State.Servers[0];
+        var isStandby = server.Facts.Value!.IsStreaming;
+        var title = $"PostgreSQL on {server} {(isStandby ? "is a standby" : "is in recovery")}, and accepts no writes";
+        return now.Scenario(title, isStandby ? "nothing" : "not known: it may still replay WAL", "not known") with
+        {
+            Decision = isStandby
+                ? "Give the role postgres in the topology file to the server that it follows, and connect again."
+                : "Read its log. If no other server has taken over, and it has replayed all that you want, run "
+                    + "SELECT pg_promote() in psql.",
+            Next = NextCommand.Log(now.State, server.Name, service),
+        };
+    }
+
+    // Where postgresql.conf is in the data directory, the backup brings it back.
+    private static ScenarioDraft WithoutData(Situation now, ServiceReading service, ScenarioDraft scenario)
+    {
+        const string Mount = "If the data is on a disk of its own, mount that instead.";
+        var (paths, title) = (service.Paths, $"The data of PostgreSQL on {now.State.Servers[0]} is gone");
+        var isSetUp = now.State.Backups.Value?.Backups.Count > 0
+            && (service.IsConfigured is true || paths?.PostgresConfigDirectory == paths?.PostgresDataDirectory);
+        scenario = scenario with { Title = title, Cause = $"{paths?.PostgresDataDirectory} has no global/pg_control" };
+        return isSetUp
+            ? Recover(now, scenario with { Decision = Mount })
+            : LostHost.Rebuild(now, title) with
+            {
+                Cause = Causes.Join(scenario.Cause, DescribeStatus.BackupFailure(now.State)?.Finding),
+                Decision = $"{Mount} Otherwise make sure that the repository's storage is available.",
+            };
+    }
+
+    private static ScenarioDraft Recover(Situation now, ScenarioDraft scenario)
+    {
+        var (state, lost) = (now.State, LostHost.LossAfterArchive(now.State));
+        scenario = scenario with
+        {
+            Scenario = FailureScenario.DatabaseCorruption,
+            Loses = state.Leftovers.Servers is [{ Wal: { } end }]
+                ? $"nothing, if the recovery can save the WAL in pg_wal, which ends at {end}. Otherwise {lost}"
+                : $"at most {lost}",
+            Decision = scenario.Decision ?? "Check the storage first. If files were only moved, put them back instead.",
+            Next = s_recover,
+            Note = "The recovery first saves the WAL that is still readable, and keeps the old data. Do not run "
+                + "pg_resetwal: it can leave the data inconsistent.",
+        };
+        return StoppedPgBackRest.Before(state, scenario) ?? scenario;
+    }
+}
