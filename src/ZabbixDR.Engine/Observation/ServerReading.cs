@@ -48,6 +48,9 @@ internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, F
     /// <summary>Whether a single server is the one of the topology. A member of a cluster has no such fact.</summary>
     public Fact<ServerInstance> Instance { get; init; }
 
+    /// <summary>Whether it is proven to have nothing but what initdb creates. Only a rebuild asks.</summary>
+    public bool IsEmpty { get; init; }
+
     public Fact<DatabaseSoftware> Software { get; init; }
 
     /// <summary>What a rebuild would meet. It is read for a standby that may need one.</summary>

@@ -44,7 +44,8 @@ internal sealed partial class ServiceSettings
         var usual = new PathPatterns([.. s_usual, .. stated]);
         var named = node.Layout?.Settings ?? (node.References?.Paths ?? []).Select(one => one.Path)
             .Where(path => node.References!.WithOrigins([path]).Any(usual.Include));
-        return new ServiceSettings([.. stated, .. named], new PathTree(node.Entries));
+        var own = node.Entries.Select(entry => entry.Path).Where(ServerFiles.Of(topology).OwnSettings.Include);
+        return new ServiceSettings([.. stated, .. named, .. own], new PathTree(node.Entries));
     }
 
     /// <summary>The settings in a data directory. Patroni writes postgresql.conf anew from its own.</summary>

@@ -30,6 +30,9 @@ internal sealed record NodeFacts(
     /// <summary>Null in format 1.</summary>
     public HostAddresses? Addresses { get; init; }
 
+    /// <summary>Its machine-id(5), which tells a surviving host from a new one. Null in older archives.</summary>
+    public string? MachineId { get; init; }
+
     /// <summary>Reads the facts. Any user may know them.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<NodeFacts> ReadAsync(INode node, CancellationToken cancellation)
@@ -51,6 +54,7 @@ internal sealed record NodeFacts(
             [.. facts["group"]])
         {
             Programs = [.. facts["program"]],
+            MachineId = facts["machine"].FirstOrDefault(id => id.Length > 0),
             Addresses = await HostAddresses.ReadAsync(node, cancellation).ConfigureAwait(false),
         };
     }

@@ -3,6 +3,7 @@
 # shellcheck source=/dev/null
 . /etc/os-release
 echo "host $(uname -n)"
+echo "machine $(cat /etc/machine-id 2>/dev/null)"
 echo "system $PRETTY_NAME"
 # An enabled unit has a link there. Asked about all units, systemd would compute for seconds.
 find /etc/systemd/system -type l -printf '%f\0%l\0' 2>/dev/null | sed -z 's|.*/||' | grep -z '[.]' | sort -zu |

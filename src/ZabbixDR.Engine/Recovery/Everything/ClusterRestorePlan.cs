@@ -26,10 +26,8 @@ namespace ZabbixDR.Engine.Recovery.Everything;
 /// </summary>
 public static class ClusterRestorePlan
 {
-    private const string NotYet = "Its package may have started it. Patroni would create a new, empty database.";
     private const string IsRecovered = "Its data is recovered, and PostgreSQL was shut down cleanly.";
     private const string AtDamage = ". If a WAL segment turns out to be damaged, also all from there on";
-    private const string Settings = "Patroni's settings";
     private const string NoUndo = "Cannot be undone: new writes are in the new timeline only.";
     private const string BuildsReplica = "Patroni copies the data from the new backup.";
     private const string PrimaryIsUp = "The primary is up. Zabbix does not need to wait for the backup.";
@@ -41,8 +39,7 @@ public static class ClusterRestorePlan
     /// </exception>
     public static void Check(DeploymentSession deployment, ClusterRestoreRequest request)
     {
-        _ = (deployment.Patroni, deployment.Postgres, deployment.PgBackRest, deployment.Etcd);
-        EtcdUsersToCreate.RequireRoot(deployment.Topology.Etcd!);
+        RebuildLayout.Of(deployment.Topology).Check(deployment);
         if (request.Node is { } name && deployment.Nodes.With(NodeRole.Postgres).All(node => node.Name != name))
         {
             throw PointInTimeErrors.NotAServer(name);
@@ -80,8 +77,9 @@ public static class ClusterRestorePlan
         DeploymentSession deployment, ClusterRestoreRequest request, CancellationToken cancellation) =>
         MakeAsync(deployment, request, RunIdentity.NewId(Clock.Now), cancellation);
 
-    /// <summary>The snapshot or the backup set from which a plan takes Patroni's dynamic configuration.</summary>
-    public static string SettingsOf(DrPlan plan) => plan.Observed.First(fact => fact.Name == Settings).Value;
+    /// <summary>The snapshot or the backup set from which a plan takes Patroni's settings; null for none.</summary>
+    public static string? SettingsOf(DrPlan plan) =>
+        plan.Observed.FirstOrDefault(fact => fact.Name == ClusterRebuild.Settings)?.Value;
 
     /// <summary>Makes the plan for a given run id.</summary>
     internal static async Task<DrPlan> MakeAsync(
@@ -98,9 +96,11 @@ public static class ClusterRestorePlan
             .ConfigureAwait(false);
         var state = await ReadNodeSettings.WithStateAsync(deployment, RebuildRules.Parts, cancellation)
             .ConfigureAwait(false);
+        state = await RebuildLayout.Of(deployment.Topology).ExamineAsync(deployment, state, cancellation)
+            .ConfigureAwait(false);
         RebuildRules.RequireLost(state);
         state.Drift.Require(RebuildAgreements.Database);
-        var facts = await ClusterToRestore.ReadAsync(deployment, state, hosts, request, run, cancellation)
+        var facts = await ClusterToRestore.ReadAsync(deployment, state, (hosts, archives), request, run, cancellation)
             .ConfigureAwait(false);
         return Draft(deployment, state, facts, run).ToPlan(deployment, run, request);
     }
@@ -118,7 +118,8 @@ public static class ClusterRestorePlan
             RecoveryTargetKind.Immediate => $", as of the end of {set.Label}",
             _ => "",
         };
-        return new PlanDraft($"Rebuild the whole deployment from backups{time}", Steps(deployment, run, facts))
+        var steps = Steps(deployment, run, facts);
+        return new PlanDraft($"Rebuild the whole deployment from backups{time}", steps)
         {
             Loses = facts.Loss + (facts is { StopsAtGap: true, Path.Gap: null } ? AtDamage : ""),
             Observed =
@@ -126,17 +127,19 @@ public static class ClusterRestorePlan
                 new("set", $"{set.Label} in repository {set.Repository}, of database {set.SystemIdentifier}"),
                 new("timeline", $"{facts.Path.Timeline}"),
                 new("recovered on", $"{facts.Target.Node.Name}, {facts.Target.DataDirectory}"),
-                new(Settings, $"from {facts.Settings?.Source ?? set.Label}"),
-                .. RebuildNotices.For("etcd cluster", [.. LeftOfEtcd(facts)]),
+                .. RebuildLayout.Of(deployment.Topology).Observed(facts),
+                .. EmptyInstance.Observed(state),
+                .. RebuildNotices.OfRenewal(deployment.Topology, steps),
             ],
         };
     }
 
-    /// <summary>The procedure: all steps, in order.</summary>
+    /// <summary>The procedure: all steps, in order. A single server has no members of etcd, and no replicas.</summary>
     internal static DrPlanStep[] Steps(DeploymentSession deployment, string run, ClusterToRestore facts)
     {
         var (target, replicas, set) = (facts.Target, facts.Replicas, facts.Path.Set);
-        var postgres = deployment.Topology.Postgres!;
+        var (topology, postgres) = (deployment.Topology, deployment.Topology.Postgres!);
+        var layout = RebuildLayout.Of(topology);
         var (goal, timeline) = (facts.Goal, facts.Path.Timeline);
         var server = target.Standalone(deployment, set, target.DataDirectory).EndingBefore(facts.Path.Gap?.Hole)
             .Above(timeline, facts.Path.Use.HiddenTimeline);
@@ -148,36 +151,30 @@ public static class ClusterRestorePlan
         var backupRepository = (set.IsPastRetention ? facts.Path.Use.OfReplicas : null) ?? set.Repository;
         var backupNode = RepositoryHost.Of(deployment, backupRepository) ?? target.Node;
         var cluster = string.Join(',', facts.Members.Select(member => member.InitialCluster));
-        var etcd = facts.Members.Select(member => member.Node.Name).ToList();
         List<INode> servers = [target.Node, .. replicas.Select(one => one.Node)];
         IEnumerable<DrPlanStep?> steps =
         [
             // 1. Stop what the packages have started, apply the systems' settings, move old data aside, and found a
             //    new etcd cluster. All members start together: each waits for a majority.
             //    None may meet a member of an earlier attempt that still runs.
-            .. PlanSteps.InParallel(facts.Units.Select(one => HostFilesPlan.Fence(one.Node, one.Unit, run))),
+            .. PlanSteps.InParallel(facts.Units.Select(one => HostFilesPlan.Fence(topology, one.Node, one.Unit, run))),
             .. PlanSteps.InParallel([
-                .. deployment.Nodes.All.Select(
-                    node => GuardKeptBackups.Plan(deployment.Topology, node, facts.Path.Use.KeptIn)),
+                .. deployment.Nodes.All.Select(node => GuardKeptBackups.Plan(topology, node, facts.Path.Use.KeptIn)),
                 .. facts.SystemSettings.Select(host => ApplySystemSettings.OnNewHost(host.Node, host.Settings, run)),
                 .. facts.Members.SelectMany(DataOnNewHost.MoveAside),
                 .. Start(node => !node.Definition.Roles.Contains(NodeRole.Postgres)),
                 .. StartTlsServers(),
                 .. facts.Members.Select(member => JoinMember.Found(member, cluster)),
-                .. facts.Replicas.Prepend(target).SelectMany(server => ClearData(server, facts, postgres.User)),
+                .. facts.Replicas.Prepend(target).SelectMany(server => ClearData(server, facts, postgres.User, layout)),
             ]),
             TrustNewHostKeys.Plan(deployment, deployment.Nodes.All),
 
             // 2. Create etcd's users. Meanwhile, restore PostgreSQL on one node, and recover it to the target,
             //    without Patroni.
             .. PlanSteps.InParallel([
-                WaitForEtcd.Plan(etcd),
-                facts.Users is { } users ? CreateEtcdUsers.Plan(etcd[0], users) : null,
-                facts.Settings is { } settings
-                    ? PutPatroniConfiguration.Plan(etcd[0], ConfigurationToKeep.Key(deployment), settings)
-                        .With(facts.Move.Change, settings)
-                    : null,
+                .. layout.DuringRestore(deployment, facts),
                 RestoreBackupSet.Plan(target, target.DataDirectory, postgres.User, restore, set),
+                .. layout.BeforeRecovery(facts, postgres.User),
                 RecoverToTarget.Plan(target, server, goal) with
                 {
                     Repository = set.Repository,
@@ -186,18 +183,19 @@ public static class ClusterRestorePlan
                     NotAfter = facts.Path.Gap is null ? null : facts.Time,
                 },
                 CheckRecoveredData.Plan(target, server, goal, set, postgres),
-                SetServicePasswords.Plan(target.Node, server, servers, facts.Zabbix.Select(one => one.Node))
+                SetServicePasswords
+                    .Plan(target.Node, server, layout.PatroniNodes(facts), facts.Zabbix.Select(one => one.Node))
                     .WithoutChanges(),
                 AdvanceIds.Plan(target, server, primary: null),
                 StopStandaloneServer.Plan(target, server),
                 LinkWal.Plan(target, LayoutOf(target)),
-                ReplaceAddresses.InData(target.Node, target.DataDirectory, facts.Move, run),
+                .. layout.CorrectSettings(facts, postgres.User),
             ]),
 
-            // 3. Start Patroni there. It becomes the primary, and Zabbix can start.
-            VerifyNoOtherLeader.Plan(etcd, servers.Select(node => node.Name)),
+            // 3. Start Patroni or PostgreSQL's own unit there. It becomes the primary, and Zabbix can start.
+            .. layout.BeforeStart(facts),
             UnfenceUnit.Plan(target.Node, target.Unit, IsRecovered) with { PointOfNoReturn = true },
-            WaitForPrimary.Plan(target.Node, "its new timeline", timeline, NoUndo),
+            WaitForWrites.For(deployment, target.Node, "its new timeline", timeline, NoUndo),
             .. Start(node => node.Name == target.Node.Name),
             .. PlanSteps.InParallel(
                 facts.Zabbix.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, PrimaryIsUp))),
@@ -250,28 +248,19 @@ public static class ClusterRestorePlan
         "-TargetTime and the end of a backup set are two targets",
         "Give only one of them. To recover to a time from a certain set, use -BackupSet with -TargetTime.");
 
-    private static IEnumerable<string> LeftOfEtcd(ClusterToRestore facts)
-    {
-        if (facts.Settings is null)
-        {
-            yield return $"any change of Patroni's settings since backup {facts.Path.Set.Label} "
-                + "(etcd.snapshots.directory has no newer snapshot)";
-        }
-
-        var users = facts.Snapshot?.Content.Users ?? [];
-        foreach (var user in users.Where(user => user != facts.Users?.Root && user != facts.Users?.Patroni))
-        {
-            yield return $"the user {user}";
-        }
-    }
-
     // pgBackRest restores only into an existing, empty directory.
-    private static IEnumerable<DrPlanStep> ClearData(ServerToRecover server, ClusterToRestore facts, string user)
+    private static IEnumerable<DrPlanStep> ClearData(
+        ServerToRecover server, ClusterToRestore facts, string user, RebuildLayout layout)
     {
-        yield return StopLeftoverServer.Plan(server.Node, server.DataDirectory, server.BinDirectory, user, NotYet);
+        var why = $"Its package may have started it. {layout.EarlyStart}.";
+        yield return StopLeftoverServer.Plan(server.Node, server.DataDirectory, server.BinDirectory, user, why);
         if (facts.OldData.Contains(server))
         {
             yield return DataOnNewHost.MoveAside(server, user);
+        }
+        else if (facts.DataFilesAt is not null)
+        {
+            yield return MoveSettingsAside.Plan(server, user);
         }
 
         yield return MakeDataDirectory.Plan(server.Node, server.DataDirectory, user);

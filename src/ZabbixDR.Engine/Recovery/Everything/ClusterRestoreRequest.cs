@@ -69,14 +69,14 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
         "until Zabbix is active on the restored database",
         PlanOutline.NoRollback)
     {
-        Down = (plan.First<DrPlanStep>(), plan.First<WaitForZabbix>() ?? plan.First<WaitForPrimary>()),
+        Down = (plan.First<DrPlanStep>(), plan.First<WaitForZabbix>() ?? plan.First<WaitForWrites>()),
         Phases =
         [
-            PlanPhase.First("Prepare the hosts, and start a new etcd cluster"),
+            PlanPhase.First("Prepare the hosts" + If<JoinMember>(plan, ", and start a new etcd cluster")),
             PlanPhase.From<RestoreBackupSet>($"Restore the backup on {plan.First<RestoreBackupSet>()?.Node}"),
             PlanPhase.From<RecoverToTarget>("Replay WAL"),
-            new("Start Patroni and Zabbix", step => step.PointOfNoReturn),
-            PlanPhase.From<TakeFullBackup>("Back up, and build the standbys"),
+            new($"Start {If<WaitForPrimary>(plan, "Patroni") ?? "PostgreSQL"} and Zabbix", one => one.PointOfNoReturn),
+            PlanPhase.From<TakeFullBackup>("Back up" + If<WaitForPrimary>(plan, ", and build the standbys")),
         ],
     };
 
@@ -84,7 +84,7 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
     internal override RunFigures Measure(RunHistory history)
     {
         var times = new RunTimes(history);
-        var (reached, primary) = (times.Time(PointInTimeFacts.ReachedTime), history.Plan.First<WaitForPrimary>());
+        var (reached, primary) = (times.Time(PointInTimeFacts.ReachedTime), history.Plan.First<WaitForWrites>());
         return new RunFigures
         {
             LastCommit = reached ?? (history.Plan.First<RecoverToTarget>() as RecoverToTarget)?.EndOfSet,
@@ -96,14 +96,20 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
     internal override LeftData DataLeftOn(RunHistory history, string node, NodeRole role) =>
         new(history, LeftDataKind.HalfRebuilt);
 
+    internal override Overtaking? FindOvertaking(RunHistory history, RunLeftovers found) =>
+        base.FindOvertaking(history, EmptyInstance.Without(found, history.Plan));
+
     // The restored server and its backup cannot move. The other hosts are rebuilt later, by Restore-DrSite.
     internal override bool CanDropNodes(RunHistory history)
     {
         var members = history.Plan.Steps.OfType<JoinMember>().ToList();
-        return members.Count(history.IsDropped) * 2 < members.Count
+        return (members.Count == 0 || members.Count(history.IsDropped) * 2 < members.Count)
             && !history.Plan.Steps.Where(history.IsDropped)
                 .Any(step => step is RestoreBackupSet || (step is TakeFullBackup && !history.SkipsBackup));
     }
+
+    private static string? If<TStep>(DrPlan plan, string text)
+        where TStep : DrPlanStep => plan.First<TStep>() is null ? null : text;
 
     private RecoveryTarget Target => (Time, Immediate) switch
     {

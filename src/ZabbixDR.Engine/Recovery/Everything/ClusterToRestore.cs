@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
@@ -46,6 +47,12 @@ internal sealed record ClusterToRestore(
     /// <summary>The servers whose data directory has content, which must be moved aside.</summary>
     public IReadOnlyList<ServerToRecover> OldData { get; init; } = [];
 
+    /// <summary>Whether the old data of the target is the lost database, whose WAL may go beyond the archive.</summary>
+    public bool HasOwnWal { get; init; }
+
+    /// <summary>The time of the archive whose files the first run has put into the data directory; else null.</summary>
+    public DateTimeOffset? DataFilesAt { get; init; }
+
     /// <summary>The other services of the old hosts, such as the pooler.</summary>
     public IReadOnlyList<(INode Node, IReadOnlyList<string> Units)> Services { get; init; } = [];
 
@@ -71,40 +78,40 @@ internal sealed record ClusterToRestore(
     public static async Task<ClusterToRestore> ReadAsync(
         DeploymentSession deployment,
         DeploymentState state,
-        IReadOnlyList<NewHost> hosts,
+        (IReadOnlyList<NewHost> Hosts, ArchivesToRestore? Archives) targets,
         ClusterRestoreRequest request,
         string run,
         CancellationToken cancellation)
     {
+        var (hosts, archives) = targets;
         var servers = await Task.WhenAll(deployment.Nodes.With(NodeRole.Postgres).Select(node =>
             ServerToRecover.ReadPathsAsync(deployment, node, state.Server(node.Name).Postgres, run, cancellation)))
             .ConfigureAwait(false);
         var target = servers.First(server => request.Node is null || server.Node.Name == request.Node);
-        var search = request.Search(target.Node.Name);
+        var layout = RebuildLayout.Of(deployment.Topology);
+        var search = request.Search(target.Node.Name) with { IgnoresUnknownDatabase = layout.HasInstanceFiles };
         var (path, loss) = await FindPathAsync(deployment, search, cancellation).ConfigureAwait(false);
         var room = RoomToRecover.Of(path.Set);
-        var hasData = await Task.WhenAll(servers.Select(server => RequireFillableAsync(server, room, cancellation)))
+        var filesAt = layout.HasInstanceFiles ? FindDataFiles(archives, target) : null;
+        var hasData = await Task
+            .WhenAll(servers.Select(server => RequireFillableAsync(server, room, filesAt is not null, cancellation)))
             .ConfigureAwait(false);
         var members = await Task.WhenAll(hosts.Where(host => host.Node.Definition.Roles.Contains(NodeRole.Etcd))
             .Select(host => ReadMemberAsync(host, run, cancellation))).ConfigureAwait(false);
-        var snapshot = await LastSnapshot.FindAsync(deployment, path.Set, request.AsOf, cancellation)
-            .ConfigureAwait(false);
-        var users = await EtcdUsersToCreate.FindAsync(deployment, target.Node, cancellation).ConfigureAwait(false);
-        return new ClusterToRestore(path, loss, target, [.. servers.Where(server => server != target)], members)
+        var facts = new ClusterToRestore(path, loss, target, [.. servers.Where(server => server != target)], members)
         {
             OldData = [.. servers.Zip(hasData).Where(server => server.Second).Select(server => server.First)],
+            DataFilesAt = filesAt,
             Units = [.. hosts.SelectMany(host => host.Units, (host, unit) => (host.Node, unit))],
             Zabbix =
             [
                 .. hosts.Where(host => host.Node.Definition.Roles.Contains(NodeRole.ZabbixServer))
                     .Select(host => (host.Node, host.Paths.ZabbixServerUnit)),
             ],
-            Users = users?.WithRolesIn(snapshot?.Content.Grants ?? []),
             Services = [.. hosts.Select(host => (host.Node, host.Services))],
             SystemSettings = [.. hosts.Select(host => (host.Node, SettingsOf(host)))],
             Layouts = [.. hosts.Select(host => (host.Node, host.Layout.Expected))],
             Move = hosts.First(host => host.Node.Name == target.Node.Name).Move,
-            Snapshot = snapshot,
             Time = request.Time,
             Goal = path.Gap is null ? search.Target : RecoveryTarget.Latest,
 
@@ -112,14 +119,22 @@ internal sealed record ClusterToRestore(
             StopsAtGap = request.StopAtWalGap
                 && (request.Repository is not null || deployment.Topology.PgBackRest!.Repositories.Count() == 1),
         };
+        return await layout.CompleteAsync(deployment, facts, request, cancellation).ConfigureAwait(false);
     }
 
+    private static DateTimeOffset? FindDataFiles(ArchivesToRestore? archives, ServerToRecover server) =>
+        archives?.Nodes[server.Node.Name] is { } old
+        && old.Files.Entries.Any(entry => entry.Path == $"{server.DataDirectory}/{AutoConf.FileName}")
+            ? archives.Manifests[old.Archive].CreatedAt
+            : null;
+
     // What a first attempt has restored may fill the disk, or lie in a directory that cannot be renamed.
-    private static async Task<bool> RequireFillableAsync(ServerToRecover server, long room, CancellationToken stop)
+    private static async Task<bool> RequireFillableAsync(
+        ServerToRecover server, long room, bool hasSettings, CancellationToken stop)
     {
         try
         {
-            return await server.RequireFillableAsync(room, stop).ConfigureAwait(false);
+            return await server.RequireFillableAsync(room, stop, hasSettings).ConfigureAwait(false);
         }
         catch (DrException failure) when (failure.Id is "DataDirectoryUnfit" or "DataRoomMissing")
         {

@@ -45,6 +45,8 @@ public static class HostFilesPlan
         var hosts = await RebuildRules.ReadHostsAsync(deployment, cancellation).ConfigureAwait(false);
         var state = await ReadDeployment.ForChangeAsync(deployment, RebuildRules.Parts, cancellation)
             .ConfigureAwait(false);
+        var layout = RebuildLayout.Of(deployment.Topology);
+        state = await layout.ExamineAsync(deployment, state, cancellation).ConfigureAwait(false);
         archives = await ArchivedAddresses.AddAsync(deployment, archives, request.AdmitNewAddress, cancellation)
             .ConfigureAwait(false);
         state = await ArchivedSettings.AddAsync(deployment, state, archives.Nodes.Values, [], cancellation)
@@ -53,7 +55,7 @@ public static class HostFilesPlan
             .ConfigureAwait(false);
 
         // Before the packages: with an outdated topology, the operator would be told to install the wrong version.
-        if (state.Servers.All(server => server.Postgres.Failure is not null))
+        if (state.Servers.All(server => server.Postgres.Failure is not null || server.IsEmpty))
         {
             state.Drift.Require(RebuildAgreements.AllFiles);
         }
@@ -71,10 +73,14 @@ public static class HostFilesPlan
         {
             var archived = await GuardedFiles.KeepAsync(deployment, archives.Nodes[host.Node.Name], host, cancellation)
                 .ConfigureAwait(false);
+            archived = await layout.KeepAsync(deployment, archived, host, cancellation).ConfigureAwait(false);
             return new HostFiles(
                 host,
                 await HostToRebuild.FindFilesAsync(deployment, archived, host, cancellation).ConfigureAwait(false),
-                await HostToRebuild.FindLeftAsync(deployment, archived, host, cancellation).ConfigureAwait(false));
+                await HostToRebuild.FindLeftAsync(deployment, archived, host, cancellation).ConfigureAwait(false))
+            {
+                Newer = archived.Newer,
+            };
         }
     }
 
@@ -89,11 +95,15 @@ public static class HostFilesPlan
         var steps = Array.TrueForAll(facts.Hosts, one => one is { Files: null, Host.Move: { Edits: [], Supplied: [] } })
             ? []
             : Steps(state.Topology, run, [.. facts.Hosts.Select(one => (one.Host, one.Files, one.Host.OwnUnits))]);
-        var notices = facts.Hosts.SelectMany(one => RebuildNotices.For(one.Host.Node.Name, one.Left));
+        var notices = facts.Hosts.SelectMany(one => RebuildNotices.For(one.Host.Node.Name, one.Left)
+            .Concat(RebuildNotices.OfSurvivor(one.Host.Node.Name, one.Newer)));
         return new PlanDraft("Put the configuration on the new hosts", steps)
         {
             Observed =
-                [.. facts.Archives, .. notices, .. RebuildNotices.OfArchives(state), .. AddressRules.Observed(moves)],
+            [
+                .. facts.Archives, .. notices, .. RebuildNotices.OfArchives(state), .. AddressRules.Observed(moves),
+                .. EmptyInstance.Observed(state),
+            ],
         };
     }
 
@@ -118,7 +128,8 @@ public static class HostFilesPlan
             //    on such a mount, or need a restored CA. The firewall follows in the second run.
             .. PlanSteps.InParallel([
                 .. files.Select(node => PutFilesInPlace.Plan(node, run) with { Undo = FilesStay }),
-                .. hosts.SelectMany(host => host.Host.Units, (host, unit) => Fence(host.Host.Node, unit, run)),
+                .. hosts.SelectMany(
+                    host => host.Host.Units, (host, unit) => Fence(topology, host.Host.Node, unit, run)),
                 .. hosts.Select(host => ReplaceAddresses.Plan(host.Host.Node, host.Host.Move, run)),
                 .. files.Select(node => GuardKeptBackups.Plan(topology, node.Node)),
                 .. files.Select(node => ApplySystemSettings.OnNewHost(node.Node, SystemSetting.Of(node.Paths), run)),
@@ -129,14 +140,23 @@ public static class HostFilesPlan
     }
 
     /// <summary>Stops a service until the rebuild starts it.</summary>
-    internal static FenceUnit Fence(INode node, string unit, string run) => FenceUnit.Plan(
-        node,
-        unit,
-        run,
-        "Its package may have started it. With its configuration, Patroni would create a new, empty database.",
-        "the whole deployment is being rebuilt. Restore-DrCluster and Resume-DrRun continue, and remove this file.",
-        "start it only if you abandon the rebuild");
+    internal static FenceUnit Fence(DrTopology topology, INode node, string unit, string run)
+    {
+        var layout = RebuildLayout.Of(topology);
+        var fence = FenceUnit.Plan(
+            node,
+            unit,
+            run,
+            $"Its package may have started it. With its configuration, {layout.EarlyStart}.",
+            "the whole deployment is being rebuilt. Restore-DrCluster and Resume-DrRun continue, and remove this file.",
+            "start it only if you abandon the rebuild");
+        return layout.MayHang(topology, unit) ? fence.OrKill() : fence;
+    }
 
     /// <summary>A new host, the files that differ from its archive, and what the rebuild does not bring back.</summary>
-    internal sealed record HostFiles(NewHost Host, NodeToRestore? Files, IReadOnlyList<string> Left);
+    internal sealed record HostFiles(NewHost Host, NodeToRestore? Files, IReadOnlyList<string> Left)
+    {
+        /// <summary>The files that differ too, and stay because the host has survived.</summary>
+        public IReadOnlyList<string> Newer { get; init; } = [];
+    }
 }

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;
@@ -23,4 +24,7 @@ public sealed record HostFilesRequest(IReadOnlyDictionary<string, string> Archiv
 
     internal override LeftData DataLeftOn(RunHistory history, string node, NodeRole role) =>
         new(history, LeftDataKind.HalfRebuilt);
+
+    internal override Overtaking? FindOvertaking(RunHistory history, RunLeftovers found) =>
+        base.FindOvertaking(history, EmptyInstance.Without(found, history.Plan));
 }

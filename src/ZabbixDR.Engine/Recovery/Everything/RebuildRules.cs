@@ -57,21 +57,20 @@ internal static class RebuildRules
         state.RequireOneUsedEtcdCluster("Preparing to rebuild the whole deployment from backups");
         if (state.HealthyEtcdMember() is { } healthy && state.RequireDatabaseInEtcd() is not null)
         {
-            throw DeploymentNotLost(healthy, "etcd there works, and has Patroni's keys");
+            throw DeploymentNotLost(state, healthy, "etcd there works, and has Patroni's keys");
         }
 
-        if (state.Servers.FirstOrDefault(server => !server.Postgres.IsStopped) is { } running)
+        if (state.Servers.FirstOrDefault(server => !server.Postgres.IsStopped && !server.IsEmpty) is { } running)
         {
-            throw DeploymentNotLost(running.Name, $"PostgreSQL there {running.Postgres.Evidence}");
+            throw DeploymentNotLost(state, running.Name, $"PostgreSQL there {running.Postgres.Evidence}");
         }
     }
 
     /// <error>A part of the deployment still works, so a full restore is refused.</error>
-    private static DrException DeploymentNotLost(string node, string found) => DrException.Of(
+    private static DrException DeploymentNotLost(DeploymentState state, string node, string found) => DrException.Of(
         DrErrorKind.Precondition,
         node,
         "Preparing to rebuild the whole deployment from backups",
         found,
-        "Nothing was changed. If a part of the deployment works, rebuild the rest with Restore-DrSite. To recover the "
-            + "database alone, use Restore-PgPointInTime.");
+        $"Nothing was changed. {RebuildLayout.Of(state.Topology).IfNotLost}");
 }

@@ -27,7 +27,7 @@ public static class SiteRestorePlan
     private const string NotYet = "Its package may have started it: with other settings, and on data of its own.";
     private const string FilesStay = "Not needed: the old files are kept beside the new ones.";
     private const string PatroniBuilds = "Patroni copies the data from a backup or from the primary.";
-    private const string ZabbixFollows = "It becomes a standby: another server is active.";
+    private const string ZabbixFollows = "The database runs. If another server is active, it becomes a standby.";
 
     /// <summary>
     /// Checks the hosts and what is left of the deployment, and makes the plan. Refuses a rebuild that cannot succeed.
@@ -48,9 +48,10 @@ public static class SiteRestorePlan
         MakeAsync(deployment, request, RunIdentity.NewId(Clock.Now), cancellation);
 
     /// <summary>The nodes of a site. Upper and lower case do not matter.</summary>
-    /// <exception cref="DrException"><c>SiteUnknown</c>.</exception>
+    /// <exception cref="DrException"><c>SiteUnknown</c>, <c>NodeRequired</c>.</exception>
     public static IReadOnlyList<INode> NodesOf(DeploymentSession deployment, string site)
     {
+        OnlyServer.RequireSites(deployment);
         var nodes = deployment.Nodes.All.Where(
             node => string.Equals(node.Definition.Site, site, StringComparison.OrdinalIgnoreCase)).ToList();
         return nodes.Count > 0 ? nodes : throw SiteNames.SiteUnknown(deployment.Topology, site);
@@ -61,7 +62,7 @@ public static class SiteRestorePlan
         DeploymentSession deployment, SiteRestoreRequest request, string run, CancellationToken cancellation)
     {
         var nodes = request.Archives.Keys.Select(deployment.Nodes.Get).ToList();
-        var servers = deployment.Topology is { Patroni: not null, Postgres: not null }
+        var servers = deployment.Topology.Postgres is not null
             ? StateParts.PatroniCluster | StateParts.ServerProcesses
             : StateParts.None;
 
@@ -71,6 +72,7 @@ public static class SiteRestorePlan
         var reading = ReadDeployment.ForChangeAsync(deployment, StateParts.Etcd | servers, cancellation);
         await Task.WhenAll(hosts, archives, reading).ConfigureAwait(false);
         var state = await reading.ConfigureAwait(false);
+        await OnlyServer.RequireAsync(deployment, state, cancellation).ConfigureAwait(false);
         var (named, archived) = (await hosts.ConfigureAwait(false), await archives.ConfigureAwait(false));
         archived = await ArchivedAddresses.AddAsync(deployment, archived, request.AdmitNewAddress, cancellation)
             .ConfigureAwait(false);
@@ -100,7 +102,8 @@ public static class SiteRestorePlan
             [.. site.Hosts.Select(host => (host.Node.Name, host.Move)), .. site.Move.Findings(site.Primary)];
         AddressRules.Require(moves);
         var names = string.Join(", ", site.Hosts.Select(host => host.Node.Name));
-        return new PlanDraft($"Rebuild {names} on new hosts", Steps(deployment, run, site))
+        var steps = Steps(deployment, run, site);
+        return new PlanDraft($"Rebuild {names} on new hosts", steps)
         {
             Observed =
             [
@@ -110,6 +113,7 @@ public static class SiteRestorePlan
                 .. site.Hosts.SelectMany(host => RebuildNotices.For(host.Node.Name, host.Left)),
                 .. RebuildNotices.OfArchives(state),
                 .. AddressRules.Observed(moves),
+                .. RebuildNotices.OfRenewal(state.Topology, steps),
                 .. site.Voters.Select(voter => new DrObservation($"{voter} etcd", "a healthy voter")),
                 .. site.Primary is { } primary
                     ? [new("primary", $"{primary.Name}, {ByteSize.ToText(site.DatabaseSize)}")]

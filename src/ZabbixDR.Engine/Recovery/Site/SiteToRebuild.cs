@@ -83,7 +83,7 @@ internal sealed record SiteToRebuild(IReadOnlyList<HostToRebuild> Hosts)
     {
         state.RequireOneEtcdCluster("Planning the rebuild");
         state.Drift.Require(new(Agreement.Leader));
-        var primary = state.Topology is { Patroni: not null, Postgres: not null } ? state.RequireProvenPrimary() : null;
+        var primary = state.Topology.Postgres is null ? null : state.RequireProvenPrimary();
         if (state.Etcd.All.Count > 0)
         {
             state.RequireEtcdVoters("Looking for a healthy etcd member, which the new ones join");

@@ -39,6 +39,12 @@ internal static class FindRecoveryPath
             .RunAsync(deployment, search.Repository, ReadRepositories.DefaultTimeLimit, cancellation)
             .ConfigureAwait(false);
 
+        if (search.IgnoresUnknownDatabase && read.Cluster.SystemIdentifier is { } found
+            && read.Repositories.All(content => content.ArchiveOf(found) is null))
+        {
+            read = read with { Cluster = new() { Why = "the host has another database" }, Waiting = null };
+        }
+
         // After a first attempt, that host has a data directory, and can read the WAL.
         return search.NewHost is { } host ? read with { Node = deployment.Nodes.Get(host) } : read;
     }

@@ -30,4 +30,10 @@ internal sealed record RecoverySearch(RecoveryTarget Target, string? Set, int? R
     /// files stand for those of the commits. PostgreSQL fails if it does not reach the target.
     /// </summary>
     public string? NewHost { get; init; }
+
+    /// <summary>
+    /// Whether a server is left out whose database no repository knows. A package has created it on the new host, so
+    /// it tells nothing about the timeline and the backups that fit.
+    /// </summary>
+    public bool IgnoresUnknownDatabase { get; init; }
 }

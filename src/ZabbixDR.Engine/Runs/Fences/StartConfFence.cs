@@ -33,6 +33,14 @@ internal static class StartConfFence
     public static Task LiftAsync(IChangingNode node, string unit, CancellationToken cancellation) =>
         EditAsync(node, unit, "", cancellation);
 
+    /// <summary>The path of start.conf if that file has the fence; null otherwise.</summary>
+    public static async Task<string?> FindAsync(INode node, string unit, CancellationToken cancellation) =>
+        PathFor(unit) is { } path
+        && await NodeFiles.ReadTextAsync(node, path, cancellation).ConfigureAwait(false) is { } text
+        && text.Contains(Mark, StringComparison.Ordinal)
+            ? path
+            : null;
+
     private static string? PathFor(string unit) =>
         DebianCluster.OfUnit(unit) is { } instance ? $"{instance.ConfigDirectory}/start.conf" : null;
 

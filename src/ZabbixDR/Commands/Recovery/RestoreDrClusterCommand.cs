@@ -21,6 +21,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Each run has a journal, and holds the deployment's lock. If one is interrupted or fails, resume it with
 /// Resume-DrRun. If it was the first one, run this command again afterwards. Until the second run starts them, the
 /// services stay off, also after a reboot.</para>
+/// <para>For a single PostgreSQL server, use it when the database host is lost. The empty instance that Debian's
+/// package has created is stopped and moved aside. Another host that has survived keeps its files, and its Zabbix
+/// server is restarted.</para>
 /// <para>If a host has a new address, change it in the topology file first. The command replaces the old one in the
 /// settings of the services, and -WhatIf shows each line. It refuses if a certificate or a network in pg_hba does not
 /// fit the new address (NewAddressNotAccepted), or if the old host still answers (OldHostAnswers).</para>
@@ -129,9 +132,9 @@ public sealed class RestoreDrClusterCommand : RebuildTargetCmdlet
         await FetchSnapshotAsync(request.AsOf, cancellation);
         var plan = await ClusterRestorePlan.MakeAsync(
             Deployment, request with { Archives = hostFiles.Archives }, cancellation);
-        if (request.AsOf is not null)
+        if (request.AsOf is not null && ClusterRestorePlan.SettingsOf(plan) is { } source)
         {
-            Say($"Patroni's settings are the last ones before the target: {ClusterRestorePlan.SettingsOf(plan)}.");
+            Say($"Patroni's settings are the last ones before the target: {source}.");
         }
 
         WarnOfWhatIsLeft(plan);

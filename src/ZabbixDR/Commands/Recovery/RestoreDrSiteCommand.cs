@@ -25,6 +25,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// about_ZabbixDR_Recovery).</para>
 /// <para>It also restores and starts a load balancer, a web server or a proxy that the archive has, and that is lost or
 /// stopped. If the roles of that host work, it restores only the files of that service.</para>
+/// <para>For a single PostgreSQL server, -Node rebuilds any host but that of the database, which needs
+/// Restore-DrCluster.</para>
 /// <para>Data and files that are found on the hosts are kept beside the new ones. /etc/fstab is left to you: if it
 /// mounts the backup repository, mount it first. At the end, a warning names each check of Test-DrReadiness that
 /// fails.</para>
@@ -63,7 +65,6 @@ namespace ZabbixDR.Commands.Recovery;
     VerbsData.Restore, "DrSite",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = "Site")]
 [OutputType(typeof(DrRun))]
-[NeedsCluster]
 public sealed class RestoreDrSiteCommand : RunCmdlet
 {
     /// <summary>Name of the site. All its nodes are checked, and the lost ones rebuilt.</summary>

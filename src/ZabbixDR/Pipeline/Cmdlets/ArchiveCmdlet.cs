@@ -83,7 +83,7 @@ public abstract class ArchiveCmdlet : DeploymentCmdlet
 
     private protected async Task FetchSnapshotAsync(DateTimeOffset? before, CancellationToken cancellation)
     {
-        if (Deployment.Topology.Etcd!.SnapshotDirectory is { } directory
+        if (Deployment.Topology.Etcd?.SnapshotDirectory is { } directory
             && (PlansOnly.IsOn || !Confirmation.IsWhatIf(MyInvocation, GetVariableValue)))
         {
             using var progress = Progress("Looking for an etcd snapshot in the repositories");

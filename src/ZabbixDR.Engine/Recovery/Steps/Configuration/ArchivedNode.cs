@@ -11,6 +11,9 @@ internal sealed record ArchivedNode(ArchiveToRestore Archive, ManifestNode Files
     /// <summary>The paths at which the host's own files stay, because they correct those of the archive.</summary>
     public IReadOnlyList<string> Kept { get; init; } = [];
 
+    /// <summary>Those of them that stay because the host has survived, and may have changed them since.</summary>
+    public IReadOnlyList<string> Newer { get; init; } = [];
+
     /// <summary>The addresses that have changed since the archive, and what that means for its files.</summary>
     public HostMove Move { get; init; } = HostMove.None;
 

@@ -8,7 +8,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 internal static class DataOnNewHost
 {
     private const string OldEtcdData = "A new member must start without data. Nothing is deleted.";
-    private const string OldPostgresData = "Patroni builds the replica in an empty directory. Nothing is deleted.";
+    private const string OldPostgresData = "The server gets its data in an empty directory. Nothing is deleted.";
 
     /// <summary>Moves a server's old data aside.</summary>
     public static DrPlanStep MoveAside(ServerToRecover server, string user) => MoveDataAside.Plan(

@@ -13,12 +13,14 @@ namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 internal sealed record NewHost(INode Node, NodePaths Paths, IReadOnlyList<string> Missing)
 {
     // Debian's package of PostgreSQL makes a cluster in Patroni's data directory, unless createcluster.conf forbids it.
-    // At the next boot, it would start there before Patroni.
+    // At the next boot, it would start there before Patroni. A single server's own instance is fenced instead, and
+    // another one must leave it its port.
     private const string Script =
         """
-        data=$1
+        data=$1 own=$2 port=$3
         for file in /etc/postgresql/*/*/postgresql.conf; do
-            if [ ! -e "${file%.conf}.base.conf" ] && grep -qs "^data_directory *= *'$data'" "$file"; then
+            if [ -e "${file%.conf}.base.conf" ] || [ "${file%/*}" = "$own" ]; then continue; fi
+            if grep -qs -e "^data_directory *= *'$data'" ${own:+-e "^port *= *$port\b"} "$file"; then
                 cluster=${file#/etc/postgresql/} cluster=${cluster%/postgresql.conf}
                 echo "the removal of the package's own cluster (pg_dropcluster --stop ${cluster%/*} ${cluster#*/})"
             fi
@@ -94,7 +96,9 @@ internal sealed record NewHost(INode Node, NodePaths Paths, IReadOnlyList<string
             return new NewHost(node, paths, []);
         }
 
-        var look = new ObservingCommand("sh", "-c", Script, "zabbixdr", paths.PostgresDataDirectory!)
+        var port = $"{deployment.Topology.Postgres?.Port}";
+        string[] own = [paths.PostgresDataDirectory!, paths.PostgresConfigDirectory ?? "", port];
+        var look = new ObservingCommand("sh", ["-c", Script, "zabbixdr", .. own])
         {
             Title = "a script that looks for the package's own cluster",
         };

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery.Steps.Addresses;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 
@@ -9,6 +10,8 @@ public static class RebuildNotices
 {
     private const string Ending = " not brought back";
     private const string Differs = "differs";
+    private const string Survivor = "kept on a surviving host";
+    private const string Renewal = "backups after a move";
     private const string Unlisted = "server outside the topology";
 
     /// <summary>The notices of a plan, one sentence each.</summary>
@@ -25,6 +28,10 @@ public static class RebuildNotices
            where fact.Name == Differs
            select $"The archive or the topology file is out of date: {fact.Value}. Correct that after this run.",
         .. from fact in plan.Observed
+           where fact.Name == Survivor
+           select $"A host that has survived keeps its own files. These differ from the archive: {fact.Value}. "
+               + "Restore-DrConfiguration restores them.",
+        .. from fact in plan.Observed
            where fact.Name == Unlisted
            select $"The archive has the server {fact.Value}, and the topology file does not. Unless it was retired, "
                + "add it first: if it has survived, its data is newer than the backups.",
@@ -32,9 +39,20 @@ public static class RebuildNotices
 
     /// <summary>What is left to do after a rebuild at new addresses; empty after any other run.</summary>
     public static IEnumerable<string> AfterMove(DrPlan plan) => plan.Steps.OfType<ReplaceAddresses>().Take(1).Select(
-        _ => "The backups still have the old addresses. Run Backup-DrConfiguration, Invoke-PgBackRestBackup and "
-            + "Save-EtcdSnapshot. Then correct DNS, the agents, proxies and load balancers that are not nodes, and "
+        _ => "The backups still have the old addresses. Run "
+            + (plan.Observed.FirstOrDefault(fact => fact.Name == Renewal)?.Value
+                ?? "Backup-DrConfiguration, Invoke-PgBackRestBackup and Save-EtcdSnapshot")
+            + ". Then correct DNS, the agents, proxies and load balancers that are not nodes, and "
             + "the interfaces of these hosts in Zabbix.");
+
+    /// <summary>The commands for <see cref="AfterMove"/>, in a deployment that has no snapshots to renew.</summary>
+    internal static IEnumerable<DrObservation> OfRenewal(DrTopology topology, IEnumerable<DrPlanStep> steps) =>
+        steps.OfType<ReplaceAddresses>().Any() && !topology.NodesWith(NodeRole.Etcd).Any()
+            ? [new(Renewal, "Backup-DrConfiguration and Invoke-PgBackRestBackup")]
+            : [];
+
+    internal static IEnumerable<DrObservation> OfSurvivor(string node, IReadOnlyList<string> kept) =>
+        kept.Count == 0 ? [] : [new(Survivor, SafeText.Of($"{NameList.Of(kept, 20)} on {node}"))];
 
     /// <summary>A server that was added since the topology cannot be told from one removed since the archive.</summary>
     internal static IEnumerable<DrObservation> OfUnlisted(IEnumerable<string> servers) =>

@@ -63,6 +63,14 @@ internal sealed record CarrySettings : NodeStep
         Mark = MarkOf(run, "settings-saved"),
     };
 
+    /// <summary>The step, for data that keeps the files of its backup.</summary>
+    public CarrySettings InPlace() => this with
+    {
+        What = "Remove the recovery target from the settings of the recovered data",
+        Why = "It would stop a standby, or the next recovery, at the wrong place.",
+        Commands = [Commands[^1]],
+    };
+
     public override IEnumerable<Prerequisite> Needs() => From == To ? [] : [new ServerStartNeeded(Node!)];
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>

@@ -1,12 +1,11 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
-using ZabbixDR.Engine.Recovery.Steps.SingleServer;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Waits;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
+namespace ZabbixDR.Engine.Recovery.Steps.SingleServer;
 
 /// <summary>
 /// Brings the WAL that a stopped server has not archived into a recovery. Without a standby, it is the only copy of the
