@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Evidence.Runbook;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Config;
+using ZabbixDR.Engine.Tests.Manual;
 using ZabbixDR.Engine.Tests.Nodes;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 using ZabbixDR.Engine.Topology;
@@ -19,6 +20,8 @@ public sealed partial class RunbookTests
     [InlineData("Debian")]
     [InlineData("Rocky")]
     [InlineData("odd")]
+    [InlineData("one host")]
+    [InlineData("two hosts")]
     public async Task Each_command_has_a_host_fits_the_page_and_is_valid_in_bash(string kind)
     {
         var facts = Facts(kind);
@@ -63,6 +66,19 @@ public sealed partial class RunbookTests
         Assert.Contains("(etcd-data-lost.md) (section 5)", pages[2].Text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("one host", "")]
+    [InlineData("two hosts", "host-lost ")]
+    public void A_single_server_has_its_own_sections_and_no_word_of_a_cluster(string kind, string otherHost)
+    {
+        var pages = RunbookText.Of(Facts(kind), DateTimeOffset.UnixEpoch).Pages;
+
+        Assert.Equal(
+            $"README data-deleted database-damaged configuration-damaged backups-fail {otherHost}everything-lost",
+            string.Join(' ', pages.Select(page => page.Name)));
+        Assert.All(pages, page => Assert.DoesNotMatch(@"(?i)patroni|etcd|\bsites?\b|\(only the primary", page.Text));
+    }
+
     [Fact]
     public void The_cover_lists_what_a_new_host_needs_or_says_that_this_is_not_known()
     {
@@ -104,6 +120,10 @@ public sealed partial class RunbookTests
     [InlineData("odd", "site-A-lost", "'ExecStart=/opt/etcd/etcd --name=etcd-1'")]
     [InlineData("odd", "site-A-lost", "cp -a /wal /wal.old-")]
     [InlineData("odd", "backups-fail", "runuser -u pgbackrest -- pgbackrest --stanza=zabbix-cluster backup")]
+    [InlineData("one host", "data-deleted", "systemctl disable -q postgresql.service")]
+    [InlineData("one host", "everything-lost", "/etc/postgresql/17/main\"/postgresql.conf")]
+    [InlineData("two hosts", "database-damaged", "systemctl enable -q postgresql-17.service")]
+    [InlineData("two hosts", "host-lost", "# On zabbix (only the new host):")]
     public void The_commands_are_those_of_the_deployment(string kind, string page, string command) =>
         Assert.Contains(command, Page(kind, page), StringComparison.Ordinal);
 
@@ -206,6 +226,11 @@ public sealed partial class RunbookTests
     // Debian: etcd has variables. Rocky: it has a YAML file, and Patroni its own user. odd: all else that can differ.
     private static RunbookFacts Facts(string kind)
     {
+        if (kind is "one host" or "two hosts")
+        {
+            return ExampleDeployment.SingleServer(isSplit: kind == "two hosts");
+        }
+
         var topology = SimulatedTopology.Of;
         if (kind == "odd")
         {

@@ -11,6 +11,8 @@ internal static partial class ByHandPage
 {
     private const string Origin = "<!-- Generated: edit Evidence/Runbook/Templates. -->";
 
+    private const string SingleFile = "single-server.md";
+
     private const string Purpose =
         "These pages are for the day when the module is not available. Otherwise [use the module](../README.md): "
         + "it checks more before it stops anything, and it can resume and roll back.";
@@ -21,26 +23,54 @@ internal static partial class ByHandPage
         + "`Export-DrRunbook ./runbook` prints them for your deployment, and for each site. "
         + "Keep that copy outside both sites.";
 
+    private const string OneHost =
+        "This is an example: one host with Debian's paths, and a mounted repository. "
+        + "`Export-DrRunbook ./runbook` prints the commands for your hosts.";
+
     // Long procedures that several disasters share have pages of their own.
     private static readonly (string Title, string File)[] s_shared =
         [("Restore the configuration", "restore-configuration.md"), ("Bootstrap etcd", "bootstrap-etcd.md")];
 
     /// <summary>The pages by file name. Of the sites, only the first is lost.</summary>
-    public static IReadOnlyDictionary<string, string> All(RunbookFacts facts)
+    public static IReadOnlyDictionary<string, string> All(RunbookFacts facts, RunbookFacts single)
     {
         var sections = RunbookPage.Of(facts).DistinctBy(section => section.Source.Title).ToList();
         var pages = sections.ToDictionary(FileOf, one => Of(one.Source.Title, WithLinks(one.Source.Text), one.Values));
         foreach (var (title, file) in s_shared)
         {
-            pages[file] = Of(title, Procedure.Shared(title), new(facts) { LostNote = " (only the new hosts)" });
+            pages[file] = Of(title, Shared(title), new(facts) { LostNote = " (only the new hosts)" });
         }
 
+        pages[SingleFile] = OfSingleServer(single);
         pages["README.md"] = Index(sections, facts);
         return pages;
     }
 
+    private static string Shared(string heading) => Procedure.Shared(heading, RunbookLayout.Cluster);
+
+    // All sections are on one page, so a link to another one leads to its heading.
+    private static string OfSingleServer(RunbookFacts facts)
+    {
+        var sections = RunbookPage.Of(facts);
+        var text = string.Concat(
+            from section in sections
+            let body = WithSentences(section.Source.Text, section.Values).Template
+            select $"\n## {section.Title}\n\n{Checkbox().Replace(Fill(body, section.Values), "$1.")}");
+        return $"""
+            {Origin}
+            # A single server: by hand
+
+            Read [how to type the commands](README.md#how-to-type-the-commands) first. {OneHost}
+
+            {string.Join('\n', sections.Select(section => $"- [{section.Title}]({Anchor(section)})"))}
+            {sections.Aggregate(text, (all, section) => all.Replace($"({section.Name}.md)", $"({Anchor(section)})"))}
+            """;
+
+        static string Anchor(RunbookPage section) => $"#{section.Title.ToLowerInvariant().Replace(' ', '-')}";
+    }
+
     private static string WithLinks(string template) => s_shared.Aggregate(template, (text, shared) => text.Replace(
-        Procedure.Shared(shared.Title),
+        Shared(shared.Title),
         $"### {shared.Title}\n\nDo [all of these steps]({shared.File}), and then continue here.",
         StringComparison.Ordinal));
 
@@ -58,9 +88,11 @@ internal static partial class ByHandPage
 
         {string.Join('\n', sections.Select(section => $"- [{section.Source.Title}]({FileOf(section)})"))}
 
+        For one PostgreSQL server without Patroni, [all procedures are on one page]({SingleFile}).
+
         ## How to type the commands
 
-        {Fill(Procedure.Shared("How to type the commands"), new RunbookValues(facts))}
+        {Fill(Shared("How to type the commands"), new RunbookValues(facts))}
         Where a block is "shown for" one host, put in the names and addresses that are right for each of the others.
 
         """;
@@ -87,7 +119,7 @@ internal static partial class ByHandPage
     // is returned as an assumption of the page.
     private static (string Template, List<string> Assumptions) WithSentences(string template, RunbookValues values)
     {
-        values = values with { Host = values.Facts.Hosts.First(host => host.Etcd is not null) };
+        values = values with { Host = values.Facts.Hosts.MaxBy(host => host.Etcd is not null) };
         var (lines, open, assumed) = (new List<string>(), new List<string?>(), new List<string>());
         foreach (var line in template.Split('\n'))
         {

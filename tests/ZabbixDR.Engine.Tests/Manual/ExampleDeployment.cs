@@ -27,6 +27,28 @@ internal static class ExampleDeployment
         })]);
     }
 
+    /// <summary>Zabbix and a plain PostgreSQL: on one host with Debian's layout, or on two with that of RHEL.</summary>
+    public static RunbookFacts SingleServer(bool isSplit = false)
+    {
+        var nodes = isSplit
+            ? "db: { address: 10.0.0.5, roles: [postgres] }, zabbix: { address: 10.0.0.6, roles: [zabbix-server] }"
+            : "zabbix: { address: 10.0.0.5, roles: [postgres, zabbix-server] }";
+        var text = $$"""
+            version: 1
+            name: zabbix
+            access: { user: zabbixdr }
+            nodes: { {{nodes}} }
+            postgres: { version: 17, unit: {{(isSplit ? "postgresql-17" : "postgresql@17-main")}}.service }
+            pgbackrest: { stanza: zabbix, repository: { type: posix, path: /mnt/backup/pgbackrest } }
+            configuration: { directory: /var/backups/zabbix-config, key: "file:/etc/zabbixdr/key", inRepository: true }
+            zabbix: { frontend: "https://zabbix.example.org" }
+            """;
+        var topology = TopologyReader.Parse("/etc/zabbixdr/zabbixdr.yaml", text).Require();
+        var paths = new NodePaths(topology, isSplit ? PlatformLayout.RedHat : PlatformLayout.Debian);
+        var hosts = topology.Nodes.Select(node => new RunbookHost(node, paths) { OtherUnits = ["nginx.service"] });
+        return new RunbookFacts(topology, [.. hosts]);
+    }
+
     public static string InDocs(string path) => Path.GetFullPath(Path.Combine(ThisFolder(), "../../../docs", path));
 
     private static string ThisFolder([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;

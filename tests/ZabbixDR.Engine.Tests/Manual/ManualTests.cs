@@ -5,7 +5,8 @@ namespace ZabbixDR.Engine.Tests.Manual;
 
 public sealed class ManualTests
 {
-    private static readonly IReadOnlyDictionary<string, string> s_pages = ByHandPage.All(ExampleDeployment.Facts());
+    private static readonly IReadOnlyDictionary<string, string> s_pages =
+        ByHandPage.All(ExampleDeployment.Facts(), ExampleDeployment.SingleServer());
 
     [Fact]
     public async Task The_complete_topology_file_is_valid_and_has_only_the_warning_that_its_page_explains()

@@ -55,17 +55,20 @@ internal sealed class RunbookCurrent : Check<string?>
 
         // Without Markdown's escapes.
         var text = cover.Replace("\\", "", StringComparison.Ordinal);
-        var others = topology.Nodes
-            .Where(node => !text.Contains($"| {node.Name} | {node.Site} | {node.Address} |", StringComparison.Ordinal))
+        var hasSites = !text.Contains("| host | address |", StringComparison.Ordinal);
+        var others = topology.Nodes.Where(node => !text.Contains(Row(node), StringComparison.Ordinal))
             .Select(node => node.Name).ToList();
         if (others.Count > 0)
         {
-            var finding = $"the runbook lacks {string.Join(", ", others)}, or has another site or address";
+            var place = hasSites ? "site or address" : "address";
+            var finding = $"the runbook lacks {string.Join(", ", others)}, or has another {place}";
             return Verdict.Fail(null, Expected, "outdated", finding, remedy);
         }
 
         return text.Contains("**Incomplete:**", StringComparison.Ordinal)
             ? Verdict.Warn(null, Expected, "incomplete", "the runbook lacks commands: its first page says why", remedy)
             : Verdict.Pass(null, Expected, directory);
+
+        string Row(DrTopologyNode node) => $"| {node.Name} | {(hasSites ? $"{node.Site} | " : "")}{node.Address} |";
     }
 }

@@ -7,11 +7,9 @@ namespace ZabbixDR.Engine.Evidence.Runbook;
 /// A recovery by hand, from the folder Templates. The runbook and docs/recovery/by-hand are both made from these files.
 /// </summary>
 /// <param name="name">The name of its file, without the extension.</param>
-internal sealed partial class Procedure(string name)
+/// <param name="layout">The layout, which has its shared steps.</param>
+internal sealed partial class Procedure(string name, RunbookLayout layout)
 {
-    private static readonly string[] s_shared =
-        EmbeddedText.Read("shared-steps.md", typeof(Procedure)).Split("\n## ");
-
     private readonly string _text = EmbeddedText.Read($"{name}.md", typeof(Procedure));
 
     public string Title => _text["# ".Length.._text.IndexOf('\n', StringComparison.Ordinal)];
@@ -20,15 +18,19 @@ internal sealed partial class Procedure(string name)
     public string Symptom => YouSee().Match(_text).Groups[1].Value;
 
     /// <summary>Its text below the heading, with the shared steps that it names.</summary>
-    public string Text => Expand(_text[$"# {Title}".Length..]);
+    public string Text => Expand(_text[$"# {Title}".Length..], layout);
 
-    /// <summary>The text below a second-level heading of shared-steps.md.</summary>
-    public static string Shared(string heading) => Expand(
-        s_shared.Single(part => part.StartsWith($"{heading}\n", StringComparison.Ordinal))[heading.Length..].Trim());
+    /// <summary>The text below a second-level heading of the shared steps.</summary>
+    public static string Shared(string heading, RunbookLayout layout)
+    {
+        var section = layout.Steps.SelectMany(file => EmbeddedText.Read($"{file}.md", typeof(Procedure)).Split("\n## "))
+            .First(part => part.StartsWith($"{heading}\n", StringComparison.Ordinal));
+        return Expand(section[heading.Length..].Trim(), layout);
+    }
 
     // A block of commands that names no host continues the one before it.
-    private static string Expand(string text) =>
-        Continuation().Replace(SharedSteps().Replace(text, line => Shared(line.Groups[1].Value)), "");
+    private static string Expand(string text, RunbookLayout layout) =>
+        Continuation().Replace(SharedSteps().Replace(text, line => Shared(line.Groups[1].Value, layout)), "");
 
     [GeneratedRegex(@"^\*\*You see:\*\* (.+)$", RegexOptions.Multiline)]
     private static partial Regex YouSee();

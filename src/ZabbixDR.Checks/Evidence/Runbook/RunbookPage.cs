@@ -12,26 +12,9 @@ internal sealed record RunbookPage(string Name, Procedure Source, RunbookValues 
     /// <summary>The disaster.</summary>
     public string Title => Values.Site is { } site ? $"Site {site} is lost" : Source.Title;
 
-    /// <summary>The sections in their order. A new disaster gets its line here.</summary>
-    public static IReadOnlyList<RunbookPage> Of(RunbookFacts facts)
-    {
-        var values = new RunbookValues(facts);
-        RunbookPage[] pages =
-        [
-            Page("data-deleted"),
-            Page("no-primary"),
-            .. facts.Topology.Sites.Select(site => Page("site-lost") with
-            {
-                Name = $"site-{site.Name}-lost",
-                Values = values with { Site = site.Name },
-            }),
-            Page("etcd-data-lost"),
-            Page("host-lost") with { Values = values with { LostNote = " (only the new host)" } },
-            Page("backups-fail"),
-            Page("everything-lost"),
-        ];
-        return [.. pages.Select((page, index) => page with { Number = index + 1 })];
-
-        RunbookPage Page(string name) => new(name, new Procedure(name), values);
-    }
+    /// <summary>The sections in their order.</summary>
+    public static IReadOnlyList<RunbookPage> Of(RunbookFacts facts) =>
+    [
+        .. RunbookLayout.Of(facts.Topology).Pages(new(facts)).Select((page, index) => page with { Number = index + 1 }),
+    ];
 }

@@ -45,7 +45,7 @@ internal sealed partial class RunbookTemplate(RunbookValues values, ISet<string>
         var hosts = values.Hosts(group)?.ToList() ?? throw new ArgumentException($"No hosts: {block}", nameof(block));
         var isLost = group.Split(' ')[0] is "lost" or "missing";
         var note = label.Groups["note"].Value + (isLost ? values.LostNote : "");
-        note = note == " (one of them)" && hosts.Count == 1 ? "" : note;
+        note = note is " (one of them)" or " (only the primary)" && hosts.Count == 1 ? "" : note;
         var texts = hosts.GroupBy(host => Commands(block[label.Length..], host), host => host.Node.Name)
             .Where(same => same.Key != "")
             .Select(same => same.Key is null

@@ -41,11 +41,12 @@ internal sealed partial record RunbookText(IReadOnlyList<(string Name, string Te
     private static string Cover(
         RunbookFacts facts, IReadOnlyList<RunbookPage> pages, List<string> gaps, DateTimeOffset now)
     {
-        var text = new StringBuilder();
+        var (text, layout) = (new StringBuilder(), RunbookLayout.Of(facts.Topology));
+        var away = layout.HasSites ? "outside both sites" : "away from these hosts";
         var time = now.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
         Line($"# Recovery of {Escape(facts.Topology.Name)}\n");
         Line($"Made on {time} by {Escape(RunIdentity.Operator)}. Export it again after each change of hosts, "
-            + "addresses or versions, and keep a printed copy outside both sites.\n");
+            + $"addresses or versions, and keep a printed copy {away}.\n");
         gaps.ForEach(gap => Line($"**Incomplete:** {Escape(gap)}\n"));
         Line("## What has happened?\n\n| you see | section |\n|---|---|");
         foreach (var page in pages)
@@ -53,16 +54,18 @@ internal sealed partial record RunbookText(IReadOnlyList<(string Name, string Te
             Line($"| {page.Source.Symptom} | [{page.Number}. {Escape(page.Title)}]({page.Name}.md) |");
         }
 
-        Line("\n## Hosts\n\n| host | site | address | roles | service |\n|---|---|---|---|---|");
+        Line("\n## Hosts\n");
+        Line($"| {string.Join(" | ", Row("host", "site", "address", "roles", "service"))} |");
+        Line($"|{string.Join('|', Row("---", "---", "---", "---", "---"))}|");
         foreach (var (node, paths) in facts.Hosts)
         {
             var units = string.Join(", ", node.Roles.Select(role => paths?.UnitOf(role)).OfType<string>());
-            string[] cells = [node.Name, node.Site, node.Address, string.Join(", ", node.Roles), units];
+            var cells = Row(node.Name, node.Site, node.Address, string.Join(", ", node.Roles), units);
             Line($"| {string.Join(" | ", cells.Select(Escape))} |");
         }
 
         Line("\n## Where things are\n");
-        foreach (var (thing, place) in Places(facts))
+        foreach (var (thing, place) in Places(facts, layout))
         {
             Line($"- **{Escape(thing)}:** {Escape(place)}");
         }
@@ -76,12 +79,15 @@ internal sealed partial record RunbookText(IReadOnlyList<(string Name, string Te
 
         const string Rules = "How to type the commands";
         var template = new RunbookTemplate(new RunbookValues(facts), new HashSet<string>());
-        Line($"\n## {Rules}\n\n{template.Fill(Procedure.Shared(Rules), 0)}");
+        Line($"\n## {Rules}\n\n{template.Fill(Procedure.Shared(Rules, layout), 0)}");
         Line("## People\n\n| who | telephone |\n|---|---|");
         Line("| Database | |\n| Network, power | |\n| Storage, backups | |\n| Who decides what may be lost | |");
         return text.ToString();
 
         void Line(string line) => text.Append(line).Append('\n');
+
+        string[] Row(string host, string site, params string[] rest) =>
+            layout.HasSites ? [host, site, .. rest] : [host, .. rest];
     }
 
     private static string NeedsOf(RunbookHost host)
@@ -103,7 +109,7 @@ internal sealed partial record RunbookText(IReadOnlyList<(string Name, string Te
     }
 
     // Only the places of secrets are known here, never the secrets.
-    private static IEnumerable<(string Thing, string Place)> Places(RunbookFacts facts)
+    private static IEnumerable<(string Thing, string Place)> Places(RunbookFacts facts, RunbookLayout layout)
     {
         var topology = facts.Topology;
         foreach (var repository in topology.PgBackRest?.Repositories ?? [])
@@ -135,7 +141,7 @@ internal sealed partial record RunbookText(IReadOnlyList<(string Name, string Te
 
         foreach (var site in topology.Sites.Where(site => site.Frontend is not null))
         {
-            yield return ($"Frontend of site {site.Name}", $"{site.Frontend}");
+            yield return (layout.HasSites ? $"Frontend of site {site.Name}" : "Frontend", $"{site.Frontend}");
         }
     }
 

@@ -26,6 +26,9 @@ internal sealed record RunbookValues(RunbookFacts Facts)
     /// <summary>The site that is lost; null if the page is not about one site, and any host may be lost.</summary>
     public string? Site { get; init; }
 
+    /// <summary>Whether the page is about the loss of any host but those of the database.</summary>
+    public bool KeepsDatabase { get; init; }
+
     /// <summary>What follows the names of lost hosts above a block of commands.</summary>
     public string LostNote { get; init; } = "";
 
@@ -34,7 +37,8 @@ internal sealed record RunbookValues(RunbookFacts Facts)
 
     private DrTopology Topology => Facts.Topology;
 
-    private IEnumerable<RunbookHost> Lost => Facts.Hosts.Where(host => Site is null || host.Node.Site == Site);
+    private IEnumerable<RunbookHost> Lost => Facts.Hosts.Where(host => Site is null || host.Node.Site == Site)
+        .Where(host => !KeepsDatabase || !host.Is(NodeRole.Postgres));
 
     private IEnumerable<RunbookHost> Members => Facts.Hosts.Where(host => host.Is(NodeRole.Etcd));
 
@@ -96,6 +100,9 @@ internal sealed record RunbookValues(RunbookFacts Facts)
     {
         "host" => [host.Node.Name],
         "units" => host.Paths is { } paths ? Optional([.. host.Node.Roles.Select(paths.UnitOf)]) : null,
+        "boot units" => OfHost("units", host)?.Select(BootUnit).ToList(),
+        "database unit" => Known(host.Paths?.DatabaseUnit),
+        "database boot unit" => OfHost("database unit", host)?.Select(BootUnit).ToList(),
         "other units" => host.Paths is null ? null : host.OtherUnits,
         "etcd unit" => Known(host.Paths?.EtcdUnit),
         "Patroni unit" => Known(host.Paths?.PatroniUnit),
@@ -105,7 +112,7 @@ internal sealed record RunbookValues(RunbookFacts Facts)
         "Patroni member" => [host.Patroni?.Name ?? host.Node.Name],
         "PostgreSQL's user" => Known(Topology.Postgres?.User),
         "data directory" => Known(DataDirectory(host)),
-        "config_dir" => Optional(host.PostgresConfigDirectory),
+        "config_dir" => Optional(host.PostgresConfigDirectory ?? host.Paths?.PostgresConfigDirectory),
         "pg_ctl" => host.Paths?.PostgresBinDirectory is { } programs
             ? As(Topology.Postgres?.User, $"{programs}/pg_ctl", "-D", DataDirectory(host))
             : null,
@@ -142,6 +149,9 @@ internal sealed record RunbookValues(RunbookFacts Facts)
             : [],
         _ => throw new ArgumentException($"There is no value '{name}'.", nameof(name)),
     };
+
+    // An instance of Debian's is not enabled itself: postgresql.service starts it.
+    private static string BootUnit(string unit) => DebianCluster.OfUnit(unit) is null ? unit : "postgresql.service";
 
     private static string? DataDirectory(RunbookHost host) =>
         host.Patroni?.DataDirectory?.TrimEnd('/') ?? host.Paths?.PostgresDataDirectory;
