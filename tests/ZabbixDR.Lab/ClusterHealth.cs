@@ -123,7 +123,8 @@ internal sealed class ClusterHealth(TwoSiteLab lab)
         foreach (var fields in query.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(line => line.Split('|')))
         {
-            var host = lab.Hosts.FirstOrDefault(host => lab.Plan.HaNodeName(host.Name) == fields[0]);
+            var host = lab.Plan.WithRole(LabPlan.ZabbixRole)
+                .FirstOrDefault(host => lab.Plan.HaNodeName(host.Name) == fields[0]);
             if (host is null
                 || await ServerStartAsync(host.Name, cancellation) is not { } start
                 || long.Parse(fields[2], CultureInfo.InvariantCulture) < start)

@@ -60,7 +60,11 @@ internal sealed class DataDeleted(TwoSiteLab lab, int gibibytes, bool onXfs) : D
     public override string IsRecovered(DateTimeOffset since) =>
         $"to_regclass('undone') IS NULL AND {base.IsRecovered(since)}";
 
-    public override bool MeetsOutageGoal(double ours, double ratio) => gibibytes == 0
-        ? Duel.Judge("at most 0.5 of the manual's time without writes", ratio <= 0.5)
-        : Duel.Judge("less than 15 s without writes", ours < 15);
+    public override bool MeetsOutageGoal(double ours, double ratio) => gibibytes switch
+    {
+        0 => Duel.Judge("at most 0.5 of the manual's time without writes", ratio <= 0.5),
+        _ when Lab.Plan.Generation.IsSingle =>
+            Duel.Judge("at most 0.3 of the manual's time without writes", ratio <= 0.3),
+        _ => Duel.Judge("less than 15 s without writes", ours < 15),
+    };
 }

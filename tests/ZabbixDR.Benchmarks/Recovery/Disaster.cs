@@ -50,6 +50,10 @@ internal abstract class Disaster(TwoSiteLab lab)
     protected static string HasReported(string server, DateTimeOffset since) =>
         $"EXISTS (SELECT FROM ha_node WHERE {server} AND lastaccess > {since.ToUnixTimeSeconds()})";
 
-    protected Task RunPgBackRestAsync(string host, params string[] arguments) => Lab.ExecCheckedAsync(
-        host, ["runuser", "-u", "postgres", "--", "pgbackrest", "--stanza=zabbix-cluster", .. arguments], Limit);
+    protected Task RunPgBackRestAsync(string host, params string[] arguments)
+    {
+        var stanza = Lab.Plan.Generation.IsSingle ? "zabbix" : "zabbix-cluster";
+        return Lab.ExecCheckedAsync(
+            host, ["runuser", "-u", "postgres", "--", "pgbackrest", $"--stanza={stanza}", .. arguments], Limit);
+    }
 }

@@ -39,8 +39,13 @@ internal sealed class RecoveryRun(Disaster disaster, ConfirmedRows rows)
     {
         await using var shell = await OperatorShell.OpenAsync(Lab, Repository.StagedModule, Lab.TopologyFile, default);
         shell.Limit = Disaster.Limit;
-        const string Backups = "Save-EtcdSnapshot; Backup-DrConfiguration; Invoke-PgBackRestBackup Full";
-        (await shell.TypeAsync($"Export-DrRunbook '{Runbook}' -Force; {Backups}")).OrThrow();
+
+        // The lab of a single server begins without archiving.
+        var first = Lab.Plan.Generation.IsSingle
+            ? "Install-PgBackRestConfiguration; Initialize-PgBackRestStanza -SkipCheck; Enable-PgWalArchiving -Restart"
+            : "Save-EtcdSnapshot";
+        const string Backups = "Backup-DrConfiguration; Invoke-PgBackRestBackup Full";
+        (await shell.TypeAsync($"Export-DrRunbook '{Runbook}' -Force; {first}; {Backups}")).OrThrow();
         var (answers, primary) = (await RunbookAnswers.ReadAsync(Lab), await Lab.LeaderAsync());
         await disaster.CauseAsync(shell);
         answers.Target = disaster.Target;
@@ -69,13 +74,13 @@ internal sealed class RecoveryRun(Disaster disaster, ConfirmedRows rows)
             NewHosts = disaster.NewHosts,
             Limit = Disaster.Limit,
         };
-        var archive = Directory.GetFiles(Path.Combine(Lab.OperatorFolder, "zabbix-config"), "*.tar.gz").Max()!;
+        var archive = Directory.GetFiles(Path.Combine(Lab.OperatorFolder, "zabbix-config"), "*.tar.gz").Max();
         return await TimeAsync(async () =>
         {
             // The page says in words where to copy the archive.
             foreach (var host in disaster.NewHosts)
             {
-                await ssh.CopyAsync(archive, host, "/root/config.tar.gz");
+                await ssh.CopyAsync(archive!, host, "/root/config.tar.gz");
             }
 
             await typist.UntilAsync(disaster.EndsBefore);

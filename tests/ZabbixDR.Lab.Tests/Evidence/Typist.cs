@@ -68,7 +68,7 @@ internal sealed partial class Typist(
         "" or AnyHost => true,
         "only the primary" => block.Hosts[0] == Primary,
         "only the replicas" => block.Hosts[0] != Primary,
-        "only the new host" => NewHosts.Contains(block.Hosts[0]),
+        "only the new host" or "only the host of that file" => NewHosts.Contains(block.Hosts[0]),
         var note => throw new InvalidOperationException($"Which hosts are '{note}'?"),
     };
 

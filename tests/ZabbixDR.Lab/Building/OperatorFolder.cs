@@ -32,7 +32,7 @@ internal static class OperatorFolder
         if (plan.Generation.IsSingle)
         {
             LabSecrets.WritePrivate(In("configuration.key"), RandomNumberGenerator.GetHexString(64, lowercase: true));
-            await File.WriteAllTextAsync(In(TopologyName), SingleTopology(plan), cancellation);
+            await File.WriteAllTextAsync(In(TopologyName), WithOwnZabbixHost(SingleTopology(plan), plan), cancellation);
             return;
         }
 
@@ -120,6 +120,12 @@ internal static class OperatorFolder
             ["postgresVersion"] = $"{plan.Generation.PostgresVersion}",
             ["unit"] = SingleServerSetup.UnitOf(plan.Generation),
         });
+
+    private static string WithOwnZabbixHost(string topology, LabPlan plan) => !plan.Generation.IsSplit
+        ? topology
+        : topology.Replace("  zabbix:\n", "  db:\n").Replace(
+            ", zabbix-server]",
+            $"]\n  zabbix:\n    address: {plan.Host("zabbix").Address}\n    roles: [zabbix-server]");
 
     private static string Sites(LabPlan plan) =>
         string.Join('\n', plan.Sites.Select(site => $"  {site}: {{{Database(plan, site)}}}"));

@@ -29,6 +29,7 @@ public sealed record Generation(string Name, int PostgresVersion, params string[
         },
         new("single", 17) { SingleOn = "trixie" },
         new("single-rocky9", 17) { SingleOn = "rocky9", Paths = HostPaths.OfRocky(17) },
+        new("single-split", 17) { SingleOn = "rocky9", Paths = HostPaths.OfRocky(17), IsSplit = true },
     ];
 
     public static Generation Default => Find("trixie");
@@ -57,6 +58,9 @@ public sealed record Generation(string Name, int PostgresVersion, params string[
 
     /// <summary>One host with Zabbix and a plain PostgreSQL, as the packages install them.</summary>
     public bool IsSingle => SingleOn is not null;
+
+    /// <summary>Whether that single server has a host of its own, and Zabbix another.</summary>
+    public bool IsSplit { get; private init; }
 
     /// <summary>Whether only tests with its trait run on it. The others name hosts that it lacks.</summary>
     public bool HasOwnTests => IsColocated || IsSingle;

@@ -32,6 +32,8 @@ public sealed partial record LabPlan
         (Name, Generation, Etcd3Site, Addresses) = (name, generation, etcd3Site, moved ?? LabAddresses.Usual);
         var hosts = generation switch
         {
+            { IsSplit: true } =>
+                [new LabHost("db", "A", "10.77.1.21", PostgresRole), new("zabbix", "A", "10.77.1.31", ZabbixRole)],
             { IsSingle: true } => [new LabHost("zabbix", "A", "10.77.1.21", PostgresRole, ZabbixRole)],
             { IsColocated: true } => ColocatedHosts(etcd3Site),
             _ => SeparateHosts(etcd3Site, servers),
