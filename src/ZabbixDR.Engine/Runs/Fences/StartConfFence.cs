@@ -13,6 +13,14 @@ internal static class StartConfFence
 {
     private const string Mark = " of ZabbixDR";
 
+    private const string Script =
+        $"""
+        set -e
+        [ -e "$1" ] || exit 0
+        sed -i -e "$2" -e '/{Mark}$/d' -- "$1"
+        sync -- "$1"
+        """;
+
     /// <summary>The command that sets it, for a plan.</summary>
     public static IEnumerable<string> SetCommands(string unit) =>
         PathFor(unit) is { } path ? [$"(write) {path}: a first line \"disabled\""] : [];
@@ -51,7 +59,6 @@ internal static class StartConfFence
             return Task.CompletedTask;
         }
 
-        const string Script = $"[ ! -e \"$1\" ] || {{ sed -i -e \"$2\" -e '/{Mark}$/d' -- \"$1\" && sync -- \"$1\"; }}";
         var edit = AsOwner.Run(AsOwner.FolderOf(path), "sh", "-c", Script, "zabbixdr", path, addition);
         return node.RunAsync(edit with { Title = $"an edit of {path}" }, cancellation);
     }

@@ -41,6 +41,9 @@ internal sealed class SimulatedDeployment
 
     public Breakage Broken { get; }
 
+    /// <summary>The unit that runs PostgreSQL.</summary>
+    public string DatabaseUnit => _topology.Postgres!.Unit ?? SimulatedPatroni.Unit;
+
     /// <summary>Whether members' nodes are started anew now and then.</summary>
     public bool Restarts { get; init; }
 
@@ -188,7 +191,7 @@ internal sealed class SimulatedDeployment
     /// <summary>A service was stopped in order.</summary>
     public void Stopped(SimulatedNode node, string unit)
     {
-        if (unit == SimulatedPatroni.Unit)
+        if (unit == DatabaseUnit)
         {
             Patroni.GoDown(node);
         }
@@ -202,7 +205,7 @@ internal sealed class SimulatedDeployment
     public void GoDown(SimulatedNode node)
     {
         Zabbix.Stopped(node);
-        if (node.Units.ContainsKey(SimulatedPatroni.Unit))
+        if (node.Units.ContainsKey(DatabaseUnit))
         {
             Patroni.GoDown(node);
             for (var rounds = Draw(SimulatedPatroni.Expiry * 3); rounds > 0; rounds--)
@@ -301,8 +304,12 @@ internal sealed class SimulatedDeployment
 
         foreach (var node in With(NodeRole.Postgres))
         {
-            node.Units[SimulatedPatroni.Unit] = new SimulatedUnit(SimulatedPatroni.Unit);
+            node.Units[DatabaseUnit] = new SimulatedUnit(DatabaseUnit);
             SimulatedPostgres.Fill(node, new PostgresData($"old on {node.Name}"));
+            if (DatabaseUnit == SimulatedSingleServer.Unit)
+            {
+                SimulatedSingleServer.Install(node);
+            }
         }
 
         _kept.Add(SimulatedPostgres.In(Node("pg-a"))!);

@@ -74,6 +74,9 @@ internal static class SimulatedLooks
                 SimulatedSettings.Compare(node, setting),
             ("sh", ["-c", var script, _, var data, _])
                 when SimulatedScripts.NameOf(script) == SimulatedScripts.FollowLinks => Ok(data),
+            ("sh", ["-c", var script, ..]) when SimulatedScripts.NameOf(script)
+                is SimulatedScripts.ListStandbys or SimulatedScripts.ReadInstance or SimulatedScripts.FindManager =>
+                Ok(),
             ("systemctl", ["show", "--property=User,ExecStart,Environment,EnvironmentFiles", "--", _]) =>
                 new(1, "", "the simulation has no unit files\n"),
             (SimulatedPostgres.Bin + "/pg_controldata", ["-D", var data]) => SimulatedPostgres.Control(node, data),

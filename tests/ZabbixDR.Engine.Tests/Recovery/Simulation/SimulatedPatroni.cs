@@ -33,10 +33,10 @@ internal sealed class SimulatedPatroni(
     private readonly HashSet<string> _down = [];
 
     /// <summary>The synchronous standby; null for none.</summary>
-    public SimulatedNode? Synchronous { get; private set; } = nodes[1];
+    public SimulatedNode? Synchronous { get; private set; } = nodes.ElementAtOrDefault(1);
 
     /// <summary>The dynamic configuration, as the REST API has it.</summary>
-    public JsonObject Settings { get; } = new() { ["synchronous_mode"] = true };
+    public JsonObject Settings { get; } = new() { ["synchronous_mode"] = nodes.Count > 1 };
 
     public bool IsInSynchronousMode => (bool?)Settings["synchronous_mode"] is true;
 
@@ -60,6 +60,12 @@ internal sealed class SimulatedPatroni(
     /// <summary>What may have happened by now has happened.</summary>
     public void GoOn()
     {
+        if (nodes is [var single])
+        {
+            StartAlone(single);
+            return;
+        }
+
         var state = etcd.Serving;
         if (state is not null
             && state.Keys.TryGetValue(Leader, out var holder)
@@ -137,7 +143,19 @@ internal sealed class SimulatedPatroni(
     /// <summary>What psql prints for a commit; null where it takes none.</summary>
     public string? Commit(SimulatedNode node) => _primaries.Contains(node.Name) ? "0/3000060" : null;
 
-    public static bool Works(SimulatedNode node) => node.Units[Unit] is { IsActive: true, IsFrozen: false };
+    public static bool Works(SimulatedNode node) =>
+        node.Units[node.Deployment.DatabaseUnit] is { IsActive: true, IsFrozen: false };
+
+    // Without Patroni, the unit starts whatever data it finds, and that accepts writes at once.
+    private void StartAlone(SimulatedNode node)
+    {
+        if (Works(node) && _down.Remove(node.Name))
+        {
+            postgres.StartUnderPatroni(node, primary: null);
+            SimulatedSingleServer.Started(node);
+            _primaries.Add(node.Name);
+        }
+    }
 
     private void Race(SimulatedNode node, EtcdState state)
     {

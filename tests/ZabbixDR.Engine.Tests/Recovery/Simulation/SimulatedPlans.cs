@@ -177,7 +177,7 @@ internal static class SimulatedPlans
             servers,
             request.Node is null ? servers[0] : null,
             servers.First(server => (request.Node ?? server.Node.Name) == server.Node.Name),
-            session.Nodes.With(NodeRole.Etcd).Except(off).First().Name,
+            session.Nodes.With(NodeRole.Etcd).Except(off).FirstOrDefault()?.Name,
             new ConfigurationToKeep("etcd", SimulatedPatroni.Configuration),
             [.. Zabbix(world).Where(server => !off.Contains(server.Node))]);
         var steps = PointInTimePlan.Steps(session, found with { Off = off })
@@ -237,7 +237,7 @@ internal static class SimulatedPlans
 
     public static ServerToRecover Server(INode node, string run) => new(
         node,
-        SimulatedPatroni.Unit,
+        (node as SimulatedNode)?.Deployment.DatabaseUnit ?? SimulatedPatroni.Unit,
         SimulatedPostgres.Directory,
         SimulatedPostgres.Bin,
         ServerState.Of(new PostgresStatus(node.Name != "pg-a", 1, new PgLsn(1), "7")),

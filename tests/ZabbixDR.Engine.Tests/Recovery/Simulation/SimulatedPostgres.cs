@@ -273,6 +273,8 @@ internal sealed class SimulatedPostgres(Action<string> violate)
             violate($"the set was restored on {node.Name} over the data {other.Name}");
         }
 
+        node.Files.Remove($"{data}/{SimulatedSingleServer.Settings}");
+        node.Files.Remove($"{data}/{SimulatedSingleServer.LastWal}");
         node.Files.MakeDirectory(data, User, cluster: new PostgresData("the set") { IsRestored = true });
         node.Files.Write($"{data}/{ControlFile}", "");
     }

@@ -157,9 +157,9 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
         IReadOnlyList<SimulatedNode> nodes = world.Failovers ? world.Nodes
             : world.RestartsFenced
                 && world.With(NodeRole.Postgres)
-                    .Where(node => node.Units[SimulatedPatroni.Unit].IsFenced).ToList() is { Count: > 0 } fenced
+                    .Where(node => node.Units[world.DatabaseUnit].IsFenced).ToList() is { Count: > 0 } fenced
                     ? fenced
-            : world.Etcd.Members;
+            : world.Etcd.Members is [_, ..] members ? members : world.Nodes;
         var restarting = nodes[world.Draw(nodes.Count)];
 
         // Where the node goes down between the exchange's two renames, etcd starts empty, and a person has to move that

@@ -48,6 +48,8 @@ internal sealed class SimulatedShell(SimulatedNode node)
         SimulatedScripts.RestartService => RestartService(given[0], given[1]),
         SimulatedScripts.Join => Join(given[0], given[1], given[2], given[3], given[4], given[5]),
         SimulatedScripts.CarryHistory => node.Deployment.History.Carry(node, given[0], given[1]),
+        SimulatedScripts.EditStartConf => Do(() => SimulatedSingleServer.EditStartConf(node, given[1])),
+        SimulatedScripts.OfOwner => Carry(given[0], SimulatedScripts.NameOf(given[3]), given[5], given[6]),
         _ => throw new UnknownToSimulationException($"{script} within the fence"),
     };
 
@@ -94,6 +96,12 @@ internal sealed class SimulatedShell(SimulatedNode node)
     {
         Do(() => Files.Remove(data));
         Files.MakeDirectory(data, user);
+        return Do(() => Files.Write(mark, ""));
+    }
+
+    private CommandResult Carry(string mark, string script, string from, string to)
+    {
+        Do(() => SimulatedSingleServer.Carry(node, script, from, to));
         return Do(() => Files.Write(mark, ""));
     }
 

@@ -38,6 +38,16 @@ internal static class SimulatedTopology
         Etcd = Of.Etcd! with { Password = Password() },
     };
 
+    /// <summary>A single PostgreSQL server with Debian's unit, and a Zabbix server on another host.</summary>
+    public static DrTopology SingleServer { get; } = Of with
+    {
+        Sites = [new DrSite("main", null)],
+        Nodes = [Node("pg-a", "main", NodeRole.Postgres), Node("zbx-1", "main", NodeRole.ZabbixServer)],
+        Postgres = Of.Postgres! with { Unit = SimulatedSingleServer.Unit },
+        Patroni = null,
+        Etcd = null,
+    };
+
     private static SecretReference Password()
     {
         const string Variable = "ZABBIXDR_SIMULATED_ETCD_PASSWORD";
