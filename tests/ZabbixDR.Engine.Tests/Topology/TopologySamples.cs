@@ -28,10 +28,23 @@ internal static partial class TopologySamples
             .Replace("{{etcd3Address}}", "10.77.2.13", StringComparison.Ordinal),
         "");
 
+    public static string SingleServer { get; } =
+        """
+        version: 1
+        name: zabbix
+        access: { user: zabbixdr }
+        nodes:
+          zabbix: { address: 10.1.0.11, roles: [postgres, zabbix-server] }
+        postgres: { version: 17, unit: postgresql@17-main.service }
+        zabbix: { frontend: https://zabbix.example.org }
+
+        """;
+
     /// <summary>Files which together have every key that there is.</summary>
     public static IEnumerable<string> EveryKey =>
         [
             Whole,
+            SingleServer,
             Repository().Replace(Whole, $"repository: {OfPosix}"),
             Repository().Replace(Whole, $"repository: {OfS3}"),
             Repository().Replace(Whole, $"repositories: {{ 1: {OfPosix}, 2: {OfS3}, 3: {OfNfs} }}"),

@@ -42,11 +42,22 @@ internal sealed record ServerInstance(ForeignManager? Manager, DrException? Obje
         var searching = ForeignManager.FindAsync(node, data, config, postgres.User, cancellation);
         await Task.WhenAll(comparing, searching).ConfigureAwait(false);
         var manager = await searching.ConfigureAwait(false);
-        var difference = (await comparing.ConfigureAwait(false)).Output.Trim().Split(' ', 2) is [var key, var value]
-            ? ServerDiffers(node, socket, key, value)
-            : null;
+        var difference = (await comparing.ConfigureAwait(false)).Output.Trim().Split(' ', 2) switch
+        {
+            ["standby", var file] => ServerIsStandby(node, file),
+            [var key, var value] => ServerDiffers(node, socket, key, value),
+            _ => null,
+        };
         return new(manager, manager?.Refusal(node.Name) ?? difference);
     }
+
+    /// <error>The server that the topology declares as the single one is a standby of another.</error>
+    private static DrException ServerIsStandby(INode node, string file) => DrException.Of(
+        DrErrorKind.Precondition,
+        node.Name,
+        "Comparing PostgreSQL with the topology",
+        $"the server is a standby, as {file} shows, and another server may accept writes",
+        "Give the role postgres to the primary in the topology file. If there is none, promote this server first.");
 
     /// <error>The running server has another data directory, configuration or unit than the topology says.</error>
     private static DrException ServerDiffers(INode node, string socket, string key, string value) => DrException.Of(

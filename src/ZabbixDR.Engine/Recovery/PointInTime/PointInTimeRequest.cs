@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.PointInTime.Examination;
+using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
@@ -133,6 +134,12 @@ public sealed record PointInTimeRequest(
     internal override async Task<(DrException Failure, NewAttempt? Instead)> ExplainAsync(
         DeploymentSession deployment, DrPlan plan, DrException failure, CancellationToken cancellation)
     {
+        if (failure.Id == VerifyLastCommit.MissedId)
+        {
+            var shorter = this with { Timeline = plan.Step<VerifyTargetReachable>().Timeline, StopAtWalGap = true };
+            return (failure, new(shorter.Command(), "the later commits", UndoesFirst: false) { IsOnlyWay = true });
+        }
+
         var restore = plan.Step<RestoreBackupSet>();
         var early = RecoverToTarget.TimelineLeftEarly(plan, failure);
         var same = this with { Timeline = early ?? Timeline };

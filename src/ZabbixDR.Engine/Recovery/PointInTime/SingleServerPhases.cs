@@ -36,30 +36,39 @@ internal sealed class SingleServerPhases(DeploymentSession deployment, PointInTi
     }.OfType<string>();
 
     // It is not named after the run. If a run is abandoned after it has overwritten the data, the next one needs it.
-    private string Saved => $"{Target.DataDirectory}.saved";
+    private string Saved => $"{Target.DataDirectory}.zabbixdr-saved";
 
-    private bool SavesWal => Request.Target.Kind == RecoveryTargetKind.Latest && Recovery.Path.Gap is null;
+    // While the service runs, nothing is saved: the data in use stays as it is until the cutover.
+    private string CurrentFiles => Recovery.StopsFirst ? Saved : Target.DataDirectory;
+
+    private bool ReplaysAll => Request.Target.Kind == RecoveryTargetKind.Latest && Recovery.Path.Gap is null;
+
+    private IReadOnlyList<string> Push => Deployment.PgBackRest.On(Target.Node).PushOffline();
 
     private bool HasSynchronousStandby =>
         Recovery.ForeignStandbys.Any(one => one.StartsWith(VerifyNoStandby.Synchronous, StringComparison.Ordinal));
 
-    public override string Loses(RecoveryLoss loss) => SavesWal && Primary is null && loss.Since is null
+    public override string Loses(RecoveryLoss loss) => ReplaysAll && Primary is null && loss.Since is null
         ? $"{loss.Text}, unless it can still be read in pg_wal: that WAL is saved first, and replayed too"
         : loss.Text;
 
     public override IEnumerable<DrPlanStep?> StopBeforeRestore() =>
     [
         .. base.StopBeforeRestore(),
-        SavesWal
-            ? CarryWal.Save(Target, Saved, Postgres.User, Deployment.PgBackRest.On(Target.Node).PushOffline())
-            : null,
-        Request.InPlace ? CarrySettings.Plan(Target, Target.DataDirectory, Saved, Postgres.User).Saving(Run) : null,
+        SaveWal.Plan(Target, Saved, Postgres.User, Push, Recovery.Path.Set),
+        CarrySettings.Plan(Target, Target.DataDirectory, Saved, Postgres.User).Saving(Run, Request.InPlace),
     ];
 
     public override IEnumerable<DrPlanStep?> Recover() =>
-        [SavesWal ? CarryWal.Add(Target, Saved, Copy.DataDirectory, Postgres.User) : null, .. base.Recover()];
+    [
+        ReplaysAll || Request.InPlace
+            ? AddSavedWal.Plan(Target, Saved, Copy.DataDirectory, Postgres.User, Request.InPlace ? Push : [])
+            : null,
+        .. base.Recover(),
+        ReplaysAll ? VerifyLastCommit.Plan(Target, Copy, Saved, Request) : null,
+    ];
 
-    public override IEnumerable<DrPlanStep?> SwapData() => [KeepSettings(Target.DataDirectory), .. base.SwapData()];
+    public override IEnumerable<DrPlanStep?> SwapData() => [KeepSettings(), .. base.SwapData()];
 
     public override IEnumerable<DrPlanStep?> Complete() =>
     [
@@ -81,19 +90,21 @@ internal sealed class SingleServerPhases(DeploymentSession deployment, PointInTi
         StopLeftover(Target, "systemd does not stop a server that was started with pg_ctl."),
     ];
 
-    protected override IEnumerable<DrPlanStep?> BeforeStart() => [Request.InPlace ? KeepSettings(Saved) : null];
+    protected override IEnumerable<DrPlanStep?> BeforeStart() => [Request.InPlace ? KeepSettings() : null];
 
     // With the name of a standby that cannot follow, every commit would wait forever.
-    private CarrySettings KeepSettings(string from) =>
-        CarrySettings.Plan(Target, from, Copy.DataDirectory, Postgres.User) with
+    private CarrySettings KeepSettings() =>
+        CarrySettings.Plan(Target, CurrentFiles, Copy.DataDirectory, Postgres.User) with
         {
             Line = HasSynchronousStandby ? NoSynchronousStandby : "",
         };
 
-    private VerifyPrimaryUnchanged NotePosition() => VerifyPrimaryUnchanged.Plan(
-        "verify-primary-last", Target.ToReplace(), [Target.ToReplace()], "The result measures the loss up to there.") with
-    {
-        What = "Note how far PostgreSQL has written its WAL",
-        Proof = "PostgreSQL reports its position, or is down.",
-    };
+    private VerifyPrimaryUnchanged NotePosition() =>
+        VerifyPrimaryUnchanged.Plan("verify-primary-last", Target.ToReplace(), [Target.ToReplace()]) with
+        {
+            Why = "The result measures the loss up to there.",
+            Commands = ["(PostgreSQL) SELECT pg_current_wal_lsn()"],
+            What = "Note how far PostgreSQL has written its WAL",
+            Proof = "PostgreSQL reports its position, or is down.",
+        };
 }

@@ -17,6 +17,7 @@ internal static class StartConfFence
         $"""
         set -e
         [ -e "$1" ] || exit 0
+        [ -s "$1" ] || echo auto >"$1"
         sed -i -e "$2" -e '/{Mark}$/d' -- "$1"
         sync -- "$1"
         """;
@@ -34,7 +35,7 @@ internal static class StartConfFence
         && await NodeFiles.ReadTextAsync(node, path, cancellation).ConfigureAwait(false) is { } text
         && !text.Contains(Mark, StringComparison.Ordinal);
 
-    /// <summary>Sets it. pg_ctlcluster does not stop a disabled instance either, so this follows the stop.</summary>
+    /// <summary>Sets it, after the stop: pg_ctlcluster need not obey for a disabled instance.</summary>
     public static Task SetAsync(IChangingNode node, string unit, string run, CancellationToken cancellation) =>
         EditAsync(node, unit, $"1i disabled # Fenced by run {run}{Mark}", cancellation);
 

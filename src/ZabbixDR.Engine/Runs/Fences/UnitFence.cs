@@ -122,7 +122,9 @@ internal static class UnitFence
     private static ChangingCommand Script(string title, string script, params string[] arguments) =>
         new("sh", ["-c", script, "zabbixdr", .. arguments]) { User = "root", Title = title };
 
-    private static string FolderFor(string unit) => $"/etc/systemd/system/{unit}.d";
+    // systemctl accepts a service's name without its suffix, but systemd reads only the folder with it.
+    private static string FolderFor(string unit) =>
+        $"/etc/systemd/system/{unit}{(unit.EndsWith(".service", StringComparison.Ordinal) ? "" : ".service")}.d";
 }
 
 /// <summary>The state of a unit's fence.</summary>

@@ -45,5 +45,5 @@ internal sealed record ServerStartNeeded(string Node) : Prerequisite(Node)
         Node,
         "Checking that PostgreSQL can start",
         finding,
-        "Correct the file, and run the command again. Nothing was changed.");
+        "Correct this, and run the command again. Nothing was changed.");
 }

@@ -7,6 +7,20 @@ shift 3
 [ "$config" != "$data" ] || [ -e "$data/postgresql.conf" ] || exit 0
 refuse() { printf '%s\n' "$1" && exit 3; }
 said=$(LC_ALL=C "$bin/postgres" -D "$config" -C port 2>&1) || refuse "$said"
+# -C ends before the server loads its libraries and its certificate.
+setting() { "$bin/postgres" -D "$config" -C "$1" 2>/dev/null; }
+# shellcheck disable=SC2016 # This is PostgreSQL's variable.
+if [ "$(setting dynamic_library_path)" = '$libdir' ] && libraries=$("$bin/pg_config" --pkglibdir 2>/dev/null); then
+    for name in $(setting shared_preload_libraries | tr ',"' '  '); do
+        case $name in */*) continue ;; esac
+        [ -e "$libraries/$name" ] || [ -e "$libraries/$name.so" ] || refuse "the preloaded library $name is not installed"
+    done
+fi
+if [ "$(setting ssl)" = on ]; then
+    for file in "$(setting ssl_cert_file)" "$(setting ssl_key_file)"; do
+        case $file in /*) [ -r "$file" ] || refuse "ssl is on, but $file cannot be read" ;; esac
+    done
+fi
 # A line with ZabbixDR's name is the fence of a run, which that run removes.
 mode=$(sed -n '/ of ZabbixDR/d; s/^[[:blank:]]*\([a-z][a-z]*\).*/\1/p' "$config/start.conf" 2>/dev/null | head -n 1)
 [ "$mode" != disabled ] || refuse "$config/start.conf says disabled"

@@ -191,7 +191,7 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
     {
         var held = world.Nodes.Any(node => SimulatedLock.Owner(node) is not null);
         world.Life.Begin(int.MaxValue);
-        var other = SimulatedPlans.Restore(world, Another) with { Steps = [] };
+        var other = SimulatedPlans.Plan(world.Session, Another, SimulatedPlans.PointInTime, "Another run", []);
         try
         {
             await RunControl.BeginAsync(world.Session, other, s_permit, _ => { }, null, CancellationToken.None);

@@ -17,7 +17,6 @@ internal static class SimulatedScripts
     public const string AskState = "StandaloneState.Script";
     public const string CarryHistory = "carry-history.sh";
     public const string CarrySettings = "carry-settings.sh";
-    public const string CarryWal = "carry-wal.sh";
     public const string Copy = "CopyMember.Script";
     public const string CopyTimeline = "copy-timeline.sh";
     public const string EditStartConf = "StartConfFence.Script";
@@ -43,6 +42,7 @@ internal static class SimulatedScripts
     public const string RestartService = "RestartService.Script";
     public const string Restore = "RestoreBeside.Script";
     public const string RestoreSet = "RestoreBackupSet.Script";
+    public const string SaveWal = "save-wal.sh";
     public const string SeedAsOwner = "MakeSeed.Script";
     public const string SeedCopy = "seed-copy.sh";
     public const string Serve = "standalone-server.sh";

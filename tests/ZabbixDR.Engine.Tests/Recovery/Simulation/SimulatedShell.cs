@@ -49,7 +49,7 @@ internal sealed class SimulatedShell(SimulatedNode node)
         SimulatedScripts.Join => Join(given[0], given[1], given[2], given[3], given[4], given[5]),
         SimulatedScripts.CarryHistory => node.Deployment.History.Carry(node, given[0], given[1]),
         SimulatedScripts.EditStartConf => Do(() => SimulatedSingleServer.EditStartConf(node, given[1])),
-        SimulatedScripts.OfOwner => Carry(given[0], SimulatedScripts.NameOf(given[3]), given[5], given[6]),
+        SimulatedScripts.OfOwner => Carry(given[0], SimulatedScripts.NameOf(given[3]), given[5..]),
         _ => throw new UnknownToSimulationException($"{script} within the fence"),
     };
 
@@ -99,9 +99,10 @@ internal sealed class SimulatedShell(SimulatedNode node)
         return Do(() => Files.Write(mark, ""));
     }
 
-    private CommandResult Carry(string mark, string script, string from, string to)
+    private CommandResult Carry(string mark, string script, string[] folders)
     {
-        Do(() => SimulatedSingleServer.Carry(node, script, from, to));
+        var to = script == SimulatedScripts.SaveWal ? folders[2] : folders[1];
+        Do(() => SimulatedSingleServer.Carry(node, script, folders[0], to));
         return Do(() => Files.Write(mark, ""));
     }
 

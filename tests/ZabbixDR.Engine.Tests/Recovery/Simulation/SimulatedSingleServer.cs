@@ -26,7 +26,7 @@ internal static class SimulatedSingleServer
 
     public static void Carry(SimulatedNode node, string script, string from, string to)
     {
-        var file = script == SimulatedScripts.CarryWal ? LastWal : Settings;
+        var file = script == SimulatedScripts.CarrySettings ? Settings : LastWal;
         if (node.Deployment.Patroni.Serves(node, from))
         {
             node.Deployment.Violate($"{file} was copied while the old server could still change it");

@@ -63,7 +63,7 @@ public class SingleServerSimulationTests : PlanSimulation
         Assert.Equal(
             Request.Target.Kind == RecoveryTargetKind.Latest,
             node.Files.Has($"{SimulatedPostgres.Directory}/{SimulatedSingleServer.LastWal}"));
-        Assert.False(node.Files.Has($"{SimulatedPostgres.Directory}.saved"));
+        Assert.False(node.Files.Has($"{SimulatedPostgres.Directory}.zabbixdr-saved"));
         RequireService(world);
     }
 

@@ -26,6 +26,9 @@ internal sealed record CarrySettings : NodeStep
     /// <summary>A further line for postgresql.auto.conf; empty for none.</summary>
     public string Line { get; init; } = "";
 
+    /// <summary>The last argument of carry-settings.sh.</summary>
+    public string Mode { get; init; } = "put";
+
     /// <param name="server">The server.</param>
     /// <param name="from">The directory with the current files. If it is the other one, its files stay.</param>
     /// <param name="to">The recovered data.</param>
@@ -38,7 +41,7 @@ internal sealed record CarrySettings : NodeStep
         Why = "The backup has the configuration files of its own time, and pgBackRest has added the target to them.",
         Commands =
         [
-            $"cp -RPp {from}/{{*.conf,*.d,*.crt,*.key,*.pem,*.crl}} {to}",
+            $"(each configuration file, certificate and key in {from}) cp -RPp FILE {to}",
             $"(edit) {to}/postgresql.auto.conf: remove recovery_target and the restore_command of this recovery",
         ],
         Idempotent = true,
@@ -51,12 +54,13 @@ internal sealed record CarrySettings : NodeStep
         Mark = MarkOf(server.Run, "settings"),
     };
 
-    /// <summary>The step, for saving the files from data that is about to be overwritten.</summary>
-    public CarrySettings Saving(string run) => this with
+    /// <summary>The step, for saving the files of the old data before a restore.</summary>
+    public CarrySettings Saving(string run, bool isOverwritten) => this with
     {
         Id = $"save-settings-{Node}",
         What = $"Save the current settings in {To}",
-        Why = "The restore overwrites them with those of the backup.",
+        Why = "The recovered data has those of the backup.",
+        Mode = isOverwritten ? "complete" : "save",
         Commands = [Commands[0]],
         Proof = $"{MarkOf(run, "settings-saved")} exists. It is written last.",
         Undo = "Nothing to undo: the files are only copied.",
@@ -80,7 +84,7 @@ internal sealed record CarrySettings : NodeStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        var carry = OwnerScript.Marking(Mark, To, User, s_script, From, To, Line) with { Title = What };
+        var carry = OwnerScript.Marking(Mark, To, User, s_script, From, To, Line, Mode) with { Title = What };
         var printed = await Changed.RunAsync(carry, cancellation).ConfigureAwait(false);
         var unread = printed.Lines.Where(line => line.StartsWith(Unread, StringComparison.Ordinal))
             .Select(line => line[Unread.Length..]).ToList();
@@ -88,8 +92,8 @@ internal sealed record CarrySettings : NodeStep
         {
             messages?.Report(new OperationMessage(
                 IsWarning: true,
-                $"{string.Join(", ", unread)} could not be read in {From}, and is as old as the backup now. Repeat the "
-                    + "changes of settings that were made since then."));
+                $"{string.Join(", ", unread)} of the old data could not be read, and is as old as the backup now. "
+                    + "Repeat the changes of settings that were made since then."));
         }
     }
 

@@ -1,0 +1,77 @@
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.SingleServer;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
+
+/// <summary>
+/// Verifies that a recovery to the latest state has reached the last commit that <see cref="SaveWal"/> has found.
+/// PostgreSQL takes a missing or damaged segment for the end of the WAL, and reports success.
+/// </summary>
+internal sealed record VerifyLastCommit : StandaloneServerStep
+{
+    public const string MissedId = nameof(LastCommitMissed);
+
+    private StepState _look = StepState.NotDone("the end of the recovery was not compared yet");
+
+    public required string File { get; init; }
+
+    /// <summary>The timeline that the user has named; null for that of the old data.</summary>
+    public int? Timeline { get; init; }
+
+    /// <summary>Whether the user has agreed to an earlier end.</summary>
+    public bool MayMiss { get; init; }
+
+    public static VerifyLastCommit Plan(
+        ServerToRecover server, StandaloneServer copy, string saved, PointInTimeRequest request) => new()
+        {
+            Id = "verify-last-commit",
+            Node = server.Node.Name,
+            What = "Verify that the recovery has reached the last commit in the old WAL",
+            Why = "PostgreSQL takes a missing or damaged segment for the end of the WAL.",
+            Commands = [$"cat {saved}/last-commit"],
+            Idempotent = true,
+            Proof = "PostgreSQL's log says that it replayed up to that position.",
+            Undo = "Nothing to undo: the step only reads.",
+            TimeLimit = TimeSpan.FromMinutes(1),
+            Server = copy,
+            File = $"{saved}/last-commit",
+            Timeline = request.Timeline,
+            MayMiss = request.StopAtWalGap,
+        };
+
+    public override Task<StepState> LookAsync(CancellationToken cancellation) => Task.FromResult(_look);
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        var text = await NodeFiles.ReadTextAsync(Seen, File, cancellation, Server.Settings.User).ConfigureAwait(false);
+        if (text?.Trim().Split(' ') is not [var own, var position] || (Timeline is not null && $"{Timeline}" != own))
+        {
+            _look = StepState.Done("no commit of this timeline could be read in the old WAL");
+            return;
+        }
+
+        await EnsureAsync(cancellation).ConfigureAwait(false);
+        var (_, log) = await Server.LookAsync(Seen, cancellation).ConfigureAwait(false);
+        var last = PgLsn.Parse(position);
+        if (log.RedoneTo >= last)
+        {
+            _look = StepState.Done($"the last commit, at {last}, is replayed");
+            return;
+        }
+
+        var finding = $"the old WAL has a commit at {last}, but the recovery ended at {log.RedoneTo}";
+        _look = MayMiss ? StepState.Done(finding) : throw LastCommitMissed(finding);
+        messages?.Report(new OperationMessage(IsWarning: true, $"Commits are lost: {finding}."));
+    }
+
+    /// <error>A recovery to the latest state has ended before the last commit in the old server's WAL.</error>
+    private DrException LastCommitMissed(string finding) => DrException.Of(
+        DrErrorKind.InvalidData,
+        Node,
+        What,
+        $"{finding}: a segment in between is missing or damaged",
+        "This data is not in use. If the old server can be repaired and started, it loses nothing.");
+}

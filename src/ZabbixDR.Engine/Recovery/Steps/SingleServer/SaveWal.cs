@@ -1,0 +1,79 @@
+using System.Text.Json.Nodes;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Waits;
+
+namespace ZabbixDR.Engine.Recovery.Steps.SingleServer;
+
+/// <summary>Archives the complete segments of the old data, and copies the open one out of it.</summary>
+internal sealed record SaveWal : CarryWal
+{
+    public required string Bin { get; init; }
+    public required string Set { get; init; }
+    public required int Repository { get; init; }
+
+    public static SaveWal Plan(
+        ServerToRecover server, string saved, string user, IReadOnlyList<string> push, PgBackRestBackup set) => new()
+        {
+            Id = $"save-wal-{server.Node.Name}",
+            Node = server.Node.Name,
+            What = $"Save the WAL that is not archived, from {server.DataDirectory}/pg_wal",
+            Why = "It is the only copy of the last commits.",
+            Commands =
+            [
+                $"(each complete segment) {ShellQuoting.Quote(push)} SEGMENT",
+                $"(each other segment) cp SEGMENT {saved}/pg_wal",
+                ArchiveBypass.Command,
+            ],
+            Idempotent = true,
+            Proof = $"{RunJournals.NodeFolder}/{server.Run}.wal-saved exists. It is written last.",
+            Undo = "Nothing to undo: the old data is only read.",
+            TimeLimit = Limit,
+            Saved = saved,
+            Data = server.DataDirectory,
+            User = user,
+            Mark = $"{RunJournals.NodeFolder}/{server.Run}.wal-saved",
+            Push = push,
+            Bin = server.BinDirectory,
+            Set = set.Label,
+            Repository = set.Repository,
+        };
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        var wal = await FindWalAsync(cancellation).ConfigureAwait(false);
+        var files = await RunAsync("save-wal.sh", [Data, wal, Saved, Bin], messages, cancellation)
+            .ConfigureAwait(false);
+        if (files["unread"].FirstOrDefault() is { } unread)
+        {
+            var text = $"{wal}/{unread} is damaged or cannot be read. No recovery can get past it.";
+            messages?.Report(new OperationMessage(IsWarning: true, text));
+        }
+        else if (files.Count == 0)
+        {
+            var text = $"{wal} has no WAL. Commits after the last archived segment are lost.";
+            messages?.Report(new OperationMessage(IsWarning: true, text));
+        }
+    }
+
+    // WAL on a disk of its own survives the disk of the data, but the link to it does not. The backup knows the link.
+    private async Task<string> FindWalAsync(CancellationToken cancellation)
+    {
+        var usual = $"{Data}/pg_wal";
+        var (found, _) = await DrException.TryAsync(() => NodeFiles.StatAsync(Seen, usual, cancellation))
+            .ConfigureAwait(false);
+        if (found is not null)
+        {
+            return usual;
+        }
+
+        var info = await Seen.RunAsync(Deployment.PgBackRest.On(Seen).Info(Repository, Set), cancellation)
+            .ConfigureAwait(false);
+        var links = JsonNode.Parse(info.Output)?[0]?["backup"]?.AsArray().SelectMany(
+            backup => backup?["link"]?.AsArray() ?? []);
+        return links?.FirstOrDefault(link => (string?)link?["name"] == "pg_wal")?["destination"]?.ToString()
+            is ['/', ..] destination ? destination : usual;
+    }
+}
