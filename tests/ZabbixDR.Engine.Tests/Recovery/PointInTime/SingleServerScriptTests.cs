@@ -99,6 +99,7 @@ public sealed class SingleServerScriptTests : IDisposable
     [InlineData(-5000)]
     public async Task A_complete_segment_with_a_damaged_header_is_not_taken_for_a_recycled_one(int written)
     {
+        Directory.CreateDirectory(New);
         Segment(2, written, "ready");
         Segment(3, written: 3, status: null);
 

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.Unblock;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Locks;
@@ -191,7 +192,7 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
     {
         var held = world.Nodes.Any(node => SimulatedLock.Owner(node) is not null);
         world.Life.Begin(int.MaxValue);
-        var other = SimulatedPlans.Plan(world.Session, Another, SimulatedPlans.PointInTime, "Another run", []);
+        var other = SimulatedPlans.Plan(world.Session, Another, new UnblockRequest([]), "Another run", []);
         try
         {
             await RunControl.BeginAsync(world.Session, other, s_permit, _ => { }, null, CancellationToken.None);

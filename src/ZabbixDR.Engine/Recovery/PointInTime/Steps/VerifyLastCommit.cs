@@ -73,5 +73,7 @@ internal sealed record VerifyLastCommit : StandaloneServerStep
         Node,
         What,
         $"{finding}: a segment in between is missing or damaged",
-        "This data is not in use. If the old server can be repaired and started, it loses nothing.");
+        Server.Elsewhere is null
+            ? "This data is not in use."
+            : "This data is not in use. If the old data can still start, Undo-DrRun returns to it without a loss.");
 }
