@@ -174,7 +174,7 @@ public static class ClusterRestorePlan
             .. PlanSteps.InParallel([
                 .. layout.DuringRestore(deployment, facts),
                 RestoreBackupSet.Plan(target, target.DataDirectory, postgres.User, restore, set),
-                .. layout.BeforeRecovery(facts, postgres.User),
+                .. layout.BeforeRecovery(deployment, facts),
                 RecoverToTarget.Plan(target, server, goal) with
                 {
                     Repository = set.Repository,
@@ -182,6 +182,7 @@ public static class ClusterRestorePlan
                     StopsAtGap = facts.StopsAtGap,
                     NotAfter = facts.Path.Gap is null ? null : facts.Time,
                 },
+                layout.AfterRecovery(facts, server),
                 CheckRecoveredData.Plan(target, server, goal, set, postgres),
                 SetServicePasswords
                     .Plan(target.Node, server, layout.PatroniNodes(facts), facts.Zabbix.Select(one => one.Node))

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Topology;
@@ -54,7 +55,9 @@ internal abstract class RebuildLayout
     public virtual IEnumerable<DrPlanStep?> DuringRestore(DeploymentSession deployment, ClusterToRestore facts) => [];
 
     /// <summary>The steps between the restore and the replay of WAL.</summary>
-    public virtual IEnumerable<DrPlanStep?> BeforeRecovery(ClusterToRestore facts, string user) => [];
+    public virtual IEnumerable<DrPlanStep?> BeforeRecovery(DeploymentSession deployment, ClusterToRestore facts) => [];
+
+    public virtual DrPlanStep? AfterRecovery(ClusterToRestore facts, StandaloneServer server) => null;
 
     /// <summary>The nodes on which a Patroni has passwords that the recovered database must accept.</summary>
     public virtual IEnumerable<INode> PatroniNodes(ClusterToRestore facts) => [];

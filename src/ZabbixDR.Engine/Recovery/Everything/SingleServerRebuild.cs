@@ -69,8 +69,20 @@ internal sealed class SingleServerRebuild : RebuildLayout
         };
     }
 
-    public override IEnumerable<DrPlanStep?> BeforeRecovery(ClusterToRestore facts, string user) =>
-        facts.HasOwnWal ? [CarryWal.Add(facts.Target, facts.Target.AsidePath, facts.Target.DataDirectory, user)] : [];
+    public override IEnumerable<DrPlanStep?> BeforeRecovery(DeploymentSession deployment, ClusterToRestore facts)
+    {
+        var (target, user) = (facts.Target, deployment.Topology.Postgres!.User);
+        var (old, push) = (target with { DataDirectory = target.AsidePath }, deployment.PgBackRest.On(target.Node));
+        return !facts.HasOwnWal ? [] :
+        [
+            SaveWal.Plan(old, SavedWal(facts), user, push.PushOffline(), facts.Path.Set),
+            AddSavedWal.Plan(target, SavedWal(facts), target.DataDirectory, user, push: []),
+        ];
+    }
+
+    // The prompt has named the loss of all WAL that is not archived, so an earlier end is only a warning.
+    public override DrPlanStep? AfterRecovery(ClusterToRestore facts, StandaloneServer server) =>
+        facts.HasOwnWal ? VerifyLastCommit.Plan(facts.Target, server, SavedWal(facts)) with { MayMiss = true } : null;
 
     public override IEnumerable<DrPlanStep?> CorrectSettings(ClusterToRestore facts, string user)
     {
@@ -87,4 +99,7 @@ internal sealed class SingleServerRebuild : RebuildLayout
             newest == data ? carry.InPlace() : carry,
         ];
     }
+
+    // Remove-PgKeptData removes it with the old data.
+    private static string SavedWal(ClusterToRestore facts) => $"{facts.Target.AsidePath}/zabbixdr-saved";
 }

@@ -65,7 +65,13 @@ internal sealed class SingleServerPhases(DeploymentSession deployment, PointInTi
             ? AddSavedWal.Plan(Target, Saved, Copy.DataDirectory, Postgres.User, Request.InPlace ? Push : [])
             : null,
         .. base.Recover(),
-        ReplaysAll ? VerifyLastCommit.Plan(Target, Copy, Saved, Request) : null,
+        ReplaysAll
+            ? VerifyLastCommit.Plan(Target, Copy, Saved) with
+            {
+                Timeline = Request.Timeline,
+                MayMiss = Request.StopAtWalGap,
+            }
+            : null,
     ];
 
     public override IEnumerable<DrPlanStep?> SwapData() => [KeepSettings(), .. base.SwapData()];

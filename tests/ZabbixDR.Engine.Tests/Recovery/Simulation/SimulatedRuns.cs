@@ -192,7 +192,7 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
     {
         var held = world.Nodes.Any(node => SimulatedLock.Owner(node) is not null);
         world.Life.Begin(int.MaxValue);
-        var other = SimulatedPlans.Plan(world.Session, Another, new UnblockRequest([]), "Another run", []);
+        var other = SimulatedPlans.Plan(world.Session, Another, new UnblockRequest([], [], false), "Another run", []);
         try
         {
             await RunControl.BeginAsync(world.Session, other, s_permit, _ => { }, null, CancellationToken.None);

@@ -1,10 +1,9 @@
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
-using ZabbixDR.Engine.Recovery.Steps.SingleServer;
 using ZabbixDR.Engine.Runs;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
+namespace ZabbixDR.Engine.Recovery.Steps.SingleServer;
 
 /// <summary>
 /// Verifies that a recovery to the latest state has reached the last commit that <see cref="SaveWal"/> has found.
@@ -24,23 +23,20 @@ internal sealed record VerifyLastCommit : StandaloneServerStep
     /// <summary>Whether the user has agreed to an earlier end.</summary>
     public bool MayMiss { get; init; }
 
-    public static VerifyLastCommit Plan(
-        ServerToRecover server, StandaloneServer copy, string saved, PointInTimeRequest request) => new()
-        {
-            Id = "verify-last-commit",
-            Node = server.Node.Name,
-            What = "Verify that the recovery has reached the last commit in the old WAL",
-            Why = "PostgreSQL takes a missing or damaged segment for the end of the WAL.",
-            Commands = [$"cat {saved}/last-commit"],
-            Idempotent = true,
-            Proof = "PostgreSQL's log says that it replayed up to that position.",
-            Undo = "Nothing to undo: the step only reads.",
-            TimeLimit = TimeSpan.FromMinutes(1),
-            Server = copy,
-            File = $"{saved}/last-commit",
-            Timeline = request.Timeline,
-            MayMiss = request.StopAtWalGap,
-        };
+    public static VerifyLastCommit Plan(ServerToRecover server, StandaloneServer copy, string saved) => new()
+    {
+        Id = "verify-last-commit",
+        Node = server.Node.Name,
+        What = "Verify that the recovery has reached the last commit in the old WAL",
+        Why = "PostgreSQL takes a missing or damaged segment for the end of the WAL.",
+        Commands = [$"cat {saved}/last-commit"],
+        Idempotent = true,
+        Proof = "PostgreSQL's log says that it replayed up to that position.",
+        Undo = "Nothing to undo: the step only reads.",
+        TimeLimit = TimeSpan.FromMinutes(1),
+        Server = copy,
+        File = $"{saved}/last-commit",
+    };
 
     public override Task<StepState> LookAsync(CancellationToken cancellation) => Task.FromResult(_look);
 
