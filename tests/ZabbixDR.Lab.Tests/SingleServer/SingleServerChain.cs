@@ -1,8 +1,8 @@
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>
-/// The base of the tests on a lab of one host. Each begins with the packages' default settings and no backup, and has
-/// the outside writer. The lab is reset after it.
+/// The base of the tests on a lab with a single server. Each begins with the packages' default settings and no backup,
+/// and has the outside writer. The lab is reset after it.
 /// </summary>
 [Collection(LabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "single")]
@@ -12,6 +12,21 @@ public abstract class SingleServerChain(LabFixture fixture) : RecoveryChain(fixt
 
     /// <summary>The unit that runs PostgreSQL.</summary>
     protected string Unit => SingleServerSetup.UnitOf(Lab.Plan.Generation);
+
+    /// <summary>Discovers the server, and follows the advice of the discovery up to the first backups.</summary>
+    /// <param name="addition">What the operator appends to the discovered topology file.</param>
+    protected async Task<DrTopology> AdoptServerAsync(string addition = "")
+    {
+        var run = Run(Discovery);
+        var advice = Assert.Single(run.Warnings).Split("Then run ")[1].TrimEnd('.');
+        ChangeTopology(text => text.Replace(
+            "    path: /var/lib/pgbackrest\n", "    path: /mnt/backup/pgbackrest\n    site: external\n") + addition);
+        Run(advice.Replace(", ", "; ").Replace(" and ", "; "));
+        RequireNoFailure("Test-DrTopology");
+        Run("Backup-DrConfiguration");
+        await RequireServiceAsync();
+        return Assert.Single(Run("Get-DrTopology").As<DrTopology>());
+    }
 
     /// <summary>Connects to a copy of the lab's own topology, with its secrets.</summary>
     protected void ConnectToPrepared()

@@ -118,6 +118,7 @@ public sealed class CompareDrConfigurationCommand : ArchiveCmdlet
         var comparison = new ConfigurationComparison(Deployment.Configuration);
         if (Twin)
         {
+            Deployment.RequireCluster();
             Write(await comparison.WithTwinsAsync(nodes, ThrottleLimit, cancellation));
             return;
         }

@@ -1,0 +1,99 @@
+namespace ZabbixDR.Lab.Tests;
+
+public sealed class SingleServerDiscoveryTests(LabFixture fixture) : SingleServerChain(fixture)
+{
+    private const string ZabbixFile = "/etc/zabbix/zabbix_server.conf";
+    private const string Other = "/var/tmp/other";
+
+    private LabHost ZabbixHost => Lab.Plan.WithRole(LabPlan.ZabbixRole).Single();
+
+    [Fact]
+    public async Task The_advice_of_the_discovery_leads_to_a_backup_and_a_second_one_finds_its_stanza()
+    {
+        var adopted = await AdoptServerAsync();
+
+        Assert.Equal((Unit, Lab.HostPaths.PostgresData), (adopted.Postgres!.Unit, adopted.Postgres.DataDirectory));
+        foreach (var host in Lab.Hosts)
+        {
+            var run = Run(From(host));
+            var found = Assert.Single(run.As<DrTopology>());
+            Assert.Empty(run.Warnings);
+            Assert.Equal(
+                Lab.Hosts.Select(one => (one.Address, one.Roles.Length)),
+                found.Nodes.Select(node => (node.Address, node.Roles.Count)));
+            Assert.Equal(adopted.Postgres, found.Postgres);
+            Assert.Equal("/mnt/backup/pgbackrest", found.PgBackRest!.Repository.Path);
+            Assert.DoesNotMatch("(?i)patroni|etcd|site", await File.ReadAllTextAsync(TopologyFile));
+        }
+    }
+
+    [Fact]
+    public async Task Of_several_instances_it_takes_that_of_Zabbix_and_only_notes_a_standby()
+    {
+        await StartStandbyAsync();
+        var hosts = ZabbixHost.Name == Host ? ["localhost", "", "/run/postgresql", "127.0.0.1", Host] : new[] { Host };
+        foreach (var host in hosts)
+        {
+            await Lab.ExecCheckedAsync(ZabbixHost.Name, "sed", "-i", $"s|^DBHost=.*|DBHost={host}|", ZabbixFile);
+            var run = Run(From(Lab.Plan.FirstServer));
+            Assert.Equal(Unit, Assert.Single(run.As<DrTopology>()).Postgres!.Unit);
+            Assert.Single(run.Warnings, text => text.StartsWith("A standby streams", StringComparison.Ordinal));
+        }
+
+        // Without Zabbix's files, the database's host knows only the reports in each instance.
+        await ShellAsync($"runuser -u postgres -- {Lab.HostPaths.PostgresPrograms}/pg_ctl -D {Other} promote");
+        const string Report = "SELECT lastaccess FROM ha_node";
+        var copied = await ShellAsync($"cd /; runuser -u postgres -- psql -Atp 5000 zabbix -c '{Report}'");
+        await Wait.UntilAsync(
+            "a newer report",
+            TimeSpan.FromMinutes(1),
+            async stop => await Lab.QueryAsync(Host, "zabbix", Report, stop) == copied ? "none" : null,
+            default);
+        await Lab.ExecCheckedAsync(ZabbixHost.Name, "systemctl", "disable", "--now", "zabbix-server");
+        Assert.Equal(5432, Assert.Single(Run(From(Lab.Plan.FirstServer)).As<DrTopology>()).Postgres!.Port);
+    }
+
+    [Fact]
+    public async Task A_standby_a_managed_server_and_a_stopped_one_are_refused_without_a_file()
+    {
+        var marker = $"{Lab.HostPaths.PostgresData}/postgresql-auto-failover.conf";
+        await ShellAsync($"touch {marker}");
+        Refuse(Discovery, "ServerManagedElsewhere", "pg_auto_failover");
+        await ShellAsync($"rm {marker}");
+
+        await StartStandbyAsync();
+        await ShellAsync($"systemctl stop {Unit}");
+        Refuse(From(ZabbixHost), "ZabbixDatabaseUnclear", Other);
+        await Lab.ExecCheckedAsync(ZabbixHost.Name, "systemctl", "kill", "--signal=KILL", "zabbix-server");
+        await Lab.ExecCheckedAsync(ZabbixHost.Name, "systemctl", "disable", "--now", "zabbix-server");
+        Refuse(Discovery, "ServerIsStandby");
+        Assert.False(File.Exists(TopologyFile));
+    }
+
+    [Fact]
+    public async Task A_unit_that_does_not_run_the_server_fails_the_comparison()
+    {
+        ConnectToPrepared();
+        await ShellAsync("systemd-run --quiet --unit postgresql-group --remain-after-exit true");
+        ChangeTopology(text => text.Replace(
+            $"unit: {Unit}", $"unit: postgresql-group.service\n  configDirectory: {Lab.HostPaths.PostgresConfig}"));
+
+        var check = Assert.Single(Run("Test-DrTopology | Where-Object Id -eq postgres.unit").As<DrCheck>());
+
+        Assert.Equal(CheckStatus.Fail, check.Status);
+        Assert.Contains(Unit, check.Finding);
+    }
+
+    private string From(LabHost host) => $"{Discovery.Replace(Lab.Plan.FirstServer.Address, host.Address)} -Force";
+
+    // Its port is the lower one, so it comes first in the list of instances.
+    private Task<string> StartStandbyAsync() => ShellAsync(
+        $"""
+        cd /; runuser -u postgres -- sh -ec '
+            pg_basebackup -c fast --write-recovery-conf -D {Other}
+            echo "port = 5000" >{Other}/postgresql.conf
+            echo "local all all peer" >{Other}/pg_hba.conf
+            touch {Other}/pg_ident.conf
+            {Lab.HostPaths.PostgresPrograms}/pg_ctl -D {Other} -l {Other}/log.txt start'
+        """);
+}
