@@ -65,6 +65,7 @@ public sealed class SingleServerFilesTests
         $$"""
         version: 1
         name: one
+        access: { becomeMethod: sudo }
         nodes:
           zabbix: { address: local, roles: [postgres, zabbix-server] }
         postgres: { version: 17, unit: "{{unit}}" }

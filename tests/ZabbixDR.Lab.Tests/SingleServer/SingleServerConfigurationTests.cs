@@ -46,10 +46,12 @@ public sealed class SingleServerConfigurationTests(LabFixture fixture) : SingleS
         Run("Backup-DrConfiguration");
         await ShellAsync($"sed -i /no_such_setting/d {Settings}");
 
-        Refuse($"Restore-DrConfiguration {Host} -RestartService", "ServerRestartRefused", "no_such_setting");
+        var refusal = Refuse($"Restore-DrConfiguration {Host} -RestartService", "StepFailed", "no_such_setting");
         await RequireServiceAsync();
+        Run(refusal.Split("undo the run with: ")[1].Split('.')[0]);
+        Assert.DoesNotContain("no_such_setting", await ShellAsync($"cat {Settings}"));
 
-        await ShellAsync($"systemctl restart {Unit} || true");
+        await ShellAsync($"echo 'no_such_setting = 1' >>{Settings}; systemctl restart {Unit} || true");
         var run = Assert.Single(Run($"Restore-DrConfiguration {Host} -ArchivePath {good}").As<DrRun>());
         await ShellAsync(Assert.Single(run.ToDo).Split(": ")[^1]);
         await RequireServiceAsync();

@@ -8,7 +8,7 @@ public sealed class SingleServerDiscoveryTests(LabFixture fixture) : SingleServe
     private LabHost ZabbixHost => Lab.Plan.WithRole(LabPlan.ZabbixRole).Single();
 
     [Fact]
-    public async Task The_advice_of_the_discovery_leads_to_a_backup_and_a_second_one_finds_its_stanza()
+    public async Task The_advice_of_a_discovery_leads_to_a_backup_whose_stanza_the_next_one_finds()
     {
         var adopted = await AdoptServerAsync();
 

@@ -179,7 +179,7 @@ internal sealed record RestartService : NodeStep
         }
         catch (DrException failure) when (failure.Kind == DrErrorKind.Precondition)
         {
-            throw ServerRestartRefused(failure.Finding);
+            throw ServerRestartRefused(failure.CameBack);
         }
     }
 
