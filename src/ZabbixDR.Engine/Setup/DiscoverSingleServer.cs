@@ -76,9 +76,16 @@ internal sealed class DiscoverSingleServer(DiscoveryRequest request, DiscoveredD
         var (server, config) = (facts[0], AsOwner.FolderOf(facts[0].File));
         var manager = await ForeignManager.FindAsync(node, running.DataDirectory!, config, running.User, cancellation)
             .ConfigureAwait(false);
-        if (manager is not null || server.IsStandby)
+        if (manager?.Refusal(node.Name) is { } refusal)
         {
-            throw manager?.Refusal(node.Name) ?? ServerIsStandby(node, server.Primary);
+            // The Zabbix host of a cluster has no Patroni, so a discovery that begins there arrives here.
+            var isCluster = manager.Program == "Patroni" && node != found.Ssh.First;
+            throw isCluster ? refusal.WithOnly($"Begin at that host: -FromNode {node.Definition.Address}.") : refusal;
+        }
+
+        if (server.IsStandby)
+        {
+            throw ServerIsStandby(node, server.Primary);
         }
 
         var layout = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
