@@ -14,7 +14,7 @@ internal sealed partial class Typist(
     Func<string, string, string> answer,
     Action<string> log)
 {
-    // Each command has a shell of its own, which takes over the variables of the one before.
+    // Each command has a shell of its own, which takes over the variables and functions of the one before.
     private const string Shell =
         """
         before=$(compgen -v)
@@ -22,6 +22,7 @@ internal sealed partial class Typist(
         eval "$typed"
         status=$?
         declare -p PATH $(compgen -v | grep '^[A-Z]' | grep -vxF -e "$before" -e PIPESTATUS) >"$state"
+        declare -f >>"$state"
         exit $status
         """;
 
