@@ -41,6 +41,9 @@ internal sealed class SimulatedDeployment
 
     public Breakage Broken { get; }
 
+    /// <summary>Whether a new host has no instance of PostgreSQL, as on RHEL.</summary>
+    public bool PackageCreatesNoData { get; init; }
+
     /// <summary>The unit that runs PostgreSQL.</summary>
     public string DatabaseUnit => _topology.Postgres!.Unit ?? SimulatedPatroni.Unit;
 

@@ -24,9 +24,14 @@ internal static class SimulatedHosts
             (etcd.IsActive, etcd.IsEnabled) = (true, true);
         }
 
-        if (node.Units.ContainsKey(SimulatedPatroni.Unit))
+        if (node.Units.ContainsKey(node.Deployment.DatabaseUnit))
         {
             SimulatedPostgres.Fill(node, new PostgresData($"package on {node.Name}") { IsOfPackage = true });
+        }
+
+        if (node.Deployment.PackageCreatesNoData)
+        {
+            node.Files.Remove(SimulatedPostgres.Directory);
         }
     }
 

@@ -31,6 +31,7 @@ internal static class SimulatedScripts
     public const string ListStandbys = "list-standbys.sh";
     public const string MakeSeed = "make-seed.sh";
     public const string MoveAside = "MoveDataAside.Script";
+    public const string MoveSettings = "MoveSettingsAside.Script";
     public const string OfOwner = "OwnerScript.Script";
     public const string PrepareAsOwner = "PrepareFiles.Script";
     public const string PutBack = "put-data-back.sh";

@@ -26,15 +26,21 @@ internal static class SimulatedSingleServer
 
     public static void Carry(SimulatedNode node, string script, string from, string to)
     {
-        var file = script == SimulatedScripts.CarrySettings ? Settings : LastWal;
+        var file = script is SimulatedScripts.CarrySettings or SimulatedScripts.MoveSettings ? Settings : LastWal;
         if (node.Deployment.Patroni.Serves(node, from))
         {
             node.Deployment.Violate($"{file} was copied while the old server could still change it");
         }
 
-        if (node.Files.Has($"{from}/{file}"))
+        // Without other files, those of the backup become the current ones once their recovery target is removed.
+        if (node.Files.Has($"{from}/{file}") || from == to)
         {
             node.Files.Write($"{to}/{file}", "");
+        }
+
+        if (script == SimulatedScripts.MoveSettings)
+        {
+            node.Files.Remove($"{from}/{file}");
         }
     }
 

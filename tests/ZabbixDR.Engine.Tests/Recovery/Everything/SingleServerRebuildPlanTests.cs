@@ -1,0 +1,104 @@
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Everything;
+using ZabbixDR.Engine.Recovery.Steps.Files;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.SingleServer;
+using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Leftovers;
+using ZabbixDR.Engine.Tests.Recovery.Simulation;
+
+namespace ZabbixDR.Engine.Tests.Recovery.Everything;
+
+public sealed class SingleServerRebuildPlanTests
+{
+    private static readonly PostgresStatus s_ofPackage = new(IsInRecovery: false, 1, null, "42");
+    private readonly SimulatedDeployment _world = new(0, topology: SimulatedTopology.SingleServer);
+
+    private ClusterToRestore OnDebian => SingleServerRebuildSimulationTests.Facts(_world, hasFilesInData: false);
+
+    private ClusterToRestore OnRhel => SingleServerRebuildSimulationTests.Facts(_world, hasFilesInData: true);
+
+    [Fact]
+    public void The_instance_of_the_package_is_kept_and_the_target_is_removed_before_the_start() => RequireOrder(
+        OnDebian, typeof(FenceUnit), typeof(MoveDataAside), typeof(RestoreBackupSet), typeof(StopStandaloneServer),
+        typeof(CarrySettings), typeof(UnfenceUnit), typeof(WaitForServer), typeof(TakeFullBackup));
+
+    [Fact]
+    public void The_wal_of_the_lost_database_is_added_before_the_replay()
+    {
+        RequireOrder(
+            OnDebian with { HasOwnWal = true }, typeof(RestoreBackupSet), typeof(AddSavedWal), typeof(RecoverToTarget));
+        Assert.Empty(Plan(OnDebian).Steps.OfType<CarryWal>());
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(-1, false)]
+    public void The_archived_files_of_the_data_directory_count_if_they_are_newer_than_the_set(int hours, bool count)
+    {
+        var facts = OnRhel with { DataFilesAt = OnRhel.Path.Set.StartedAt.AddHours(hours) };
+
+        var carry = Assert.Single(Plan(facts).Steps.OfType<CarrySettings>());
+
+        RequireOrder(facts, typeof(MoveSettingsAside), typeof(RestoreBackupSet));
+        Assert.Equal(count ? facts.Target.AsidePath : facts.Target.DataDirectory, carry.From);
+    }
+
+    [Fact]
+    public void No_step_and_no_phase_speaks_of_a_cluster()
+    {
+        DrPlan[] plans = [Plan(OnDebian with { HasOwnWal = true }), Plan(OnRhel)];
+        var steps = plans.SelectMany(plan => plan.Steps)
+            .SelectMany(step => step.Commands.Concat([step.What, step.Why, step.Proof, step.Undo]));
+        var phases = new ClusterRestoreRequest(null, null).Outline(plans[0]).Phases.Select(phase => phase.Name);
+
+        Assert.All(steps.Concat(phases), text => Assert.DoesNotMatch(@"(?i)patroni|etcd|\bsites?\b", text));
+    }
+
+    [Fact]
+    public void A_running_server_is_refused_unless_it_is_proven_to_be_empty()
+    {
+        var refusal = Assert.Throws<DrException>(() => RebuildRules.RequireLost(Running(isEmpty: false)));
+
+        Assert.Equal("DeploymentNotLost", refusal.Id);
+        RebuildRules.RequireLost(Running(isEmpty: true));
+    }
+
+    [Theory]
+    [InlineData("42", 0)]
+    [InlineData("7", 1)]
+    public void Only_the_instance_that_was_found_empty_does_not_supersede_the_run(string database, int writers)
+    {
+        var plan = Plan(OnDebian) with { Observed = [.. EmptyInstance.Observed(Running(isEmpty: true))] };
+        var found = RunLeftovers.Unread(SimulatedTopology.SingleServer) with
+        {
+            Servers = [new ServerData("pg-a", s_ofPackage with { SystemIdentifier = database }, default)],
+        };
+
+        Assert.Equal(writers, EmptyInstance.Without(found, plan).Writers.Count());
+    }
+
+    private static DeploymentState Running(bool isEmpty)
+    {
+        var topology = SimulatedTopology.SingleServer;
+        var server = new ServerReading(topology.Nodes[0], PatroniView.Failed(topology.Nodes[0], null), default)
+        {
+            Postgres = ServerState.Of(s_ofPackage),
+            IsEmpty = isEmpty,
+        };
+        return new(new Readings(topology, Clock.Now) { Parts = RebuildRules.Parts, Servers = [server] });
+    }
+
+    private void RequireOrder(ClusterToRestore facts, params Type[] kinds) =>
+        Assert.Equal(kinds, Plan(facts).Steps.Select(step => step.GetType()).Intersect(kinds));
+
+    private DrPlan Plan(ClusterToRestore facts) => SimulatedPlans.Plan(
+        _world.Session,
+        "one",
+        new ClusterRestoreRequest(null, null),
+        "Rebuild all",
+        ClusterRestorePlan.Steps(_world.Session, "one", facts));
+}
