@@ -23,7 +23,7 @@ internal sealed class SingleServerSetup(TwoSiteLab lab, CancellationToken cancel
         await phases.RunAsync("everything healthy", () => lab.WaitHealthyAsync(cancellation: cancellation));
     }
 
-    /// <summary>The root tree serves clusters too, so it lacks the parts of the packages that those never use.</summary>
+    /// <summary>The root tree serves clusters too, so it lacks what only a single server needs.</summary>
     public Task InstallAsync() => RunScriptAsync($"install-{lab.Plan.Generation.OfTree.Kinds[0]}.sh");
 
     // Each host names the other by its address, so that a rebuild at a new one has lines to change on both.
