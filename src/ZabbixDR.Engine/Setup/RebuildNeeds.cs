@@ -33,7 +33,7 @@ internal sealed class RebuildNeeds(DrTopology topology, SessionAccess session, S
             }
         }
 
-        if (topology.Access.IdentityFile is null)
+        if (topology.Access.IdentityFile is null && topology.Nodes.Any(node => !node.IsLocal))
         {
             yield return "access: an SSH key for the nodes, in ~/.ssh or in the agent";
         }

@@ -27,6 +27,20 @@ public sealed class SingleServerRebuildTests(LabFixture fixture) : SingleServerR
         }
     }
 
+    // The instance of Debian's package does not answer where the topology says, if the two ports differ.
+    [Fact]
+    public async Task The_first_run_is_planned_although_the_lost_server_had_another_port()
+    {
+        BeginBackups();
+        Run("Backup-DrConfiguration");
+        await Lab.ReplaceAsync(Host);
+        await ShellAsync(
+            $"[ ! -d /etc/postgresql/17 ] || {{ pg_conftool set port 5440; systemctl restart {Unit}; }}");
+        ConnectToNewHost();
+
+        Assert.Contains($"Stop {Unit} and fence it", Preview("Restore-DrCluster"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_rebuild_reaches_a_time_and_then_the_end_of_a_set_and_a_surviving_host_keeps_its_files()
     {

@@ -52,7 +52,8 @@ internal static class ArchivedSettings
                 all = all with { HostsInArchive = earlier };
             }
 
-            if (!state.WasRead(StateParts.ServerRoles) || state.Primary is not { AcceptsWrites: true } primary)
+            if (!state.WasRead(StateParts.ServerRoles)
+                || state.Primary is not { AcceptsWrites: true, IsEmpty: false } primary)
             {
                 return state.With(all);
             }
