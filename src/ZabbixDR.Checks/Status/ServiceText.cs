@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Checks.Readiness.SingleServer;
 using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Observation;
 
@@ -56,8 +55,8 @@ internal static class ServiceText
         { Postgres.IsStopped: true } => "PostgreSQL is stopped",
         { Postgres.Status: null } => "PostgreSQL accepts no connections",
         { Postgres.Status.IsInRecovery: true } => "PostgreSQL is in recovery",
-        { Facts.Value: { Senders: [_, ..] } facts } =>
-            $"PostgreSQL accepts writes, and streams to {AttachedStandbys.NamesOf(facts)}",
+        { Facts.Value.Senders: [_, ..] senders } =>
+            $"PostgreSQL accepts writes, and streams to {string.Join(", ", senders.Select(one => one.Name))}",
         _ => "PostgreSQL accepts writes",
     };
 

@@ -32,7 +32,7 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
         "patroni.connections", "etcd.peers", "service.certificates", "service.programs", "service.configuration",
         "zabbix.load-balancer",
         "backup.connections",
-        "backup.login", "server.manager", .. s_partlyOwn,
+        "backup.login", "server.manager", "server.standbys", .. s_partlyOwn,
     ];
 
     // The profile Observe does these itself, unless etcd refuses it.

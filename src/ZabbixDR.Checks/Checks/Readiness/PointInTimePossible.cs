@@ -37,8 +37,13 @@ internal sealed class PointInTimePossible : Check<Fact<string>>
     {
         var latest = new RecoveryTarget(RecoveryTargetKind.Latest, null, IsExclusive: false);
 
-        // Whether there is disk space for a copy beside the data in use is ServersReplaceable's question.
-        var request = new PointInTimeRequest(latest, null, null, null, null) { InPlace = true };
+        // Whether there is disk space for a copy beside the data in use is ServersReplaceable's question. A
+        // standby of a single server is that of AttachedStandbys.
+        var request = new PointInTimeRequest(latest, null, null, null, null)
+        {
+            InPlace = true,
+            AcceptStandbyRebuild = true,
+        };
         if (Sections.OnlyObserves(deployment.Topology) is null)
         {
             var hosts = await ReadNodeSettings.OnServersAsync(deployment, cancellation).ConfigureAwait(false);

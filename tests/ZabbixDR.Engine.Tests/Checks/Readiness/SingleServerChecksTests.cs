@@ -159,9 +159,7 @@ public sealed class SingleServerChecksTests
     [Fact]
     public void A_streaming_standby_is_named()
     {
-        var state = Running.WithFacts(facts => facts with { Senders = [new("spare", "10.0.0.7", PgSyncState.Async)] });
-
-        var row = new AttachedStandbys().First(state);
+        var row = new AttachedStandbys().Evaluate(s_topology.Nodes[0], ["spare at 10.0.0.7"], new());
 
         Assert.Equal((CheckStatus.Warn, "spare at 10.0.0.7"), (row.Status, row.Actual));
     }
