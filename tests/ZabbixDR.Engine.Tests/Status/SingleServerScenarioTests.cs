@@ -11,6 +11,7 @@ namespace ZabbixDR.Engine.Tests.Status;
 public sealed class SingleServerScenarioTests
 {
     private const string Start = "sudo systemctl start postgresql@17-main";
+    private const string Incompatible = "FATAL:  database files are incompatible with server";
     private const string Recover = "Restore-PgPointInTime -Latest";
 
     private static readonly Dictionary<string, Func<DeploymentState>> s_states = new()
@@ -20,6 +21,11 @@ public sealed class SingleServerScenarioTests
         ["stopped"] = () => Stopped(),
         ["wrong setting"] = () => Stopped("failed", "FATAL:  configuration file \"postgresql.conf\" contains errors"),
         ["damaged"] = () => Stopped("failed", "PANIC:  could not locate a valid checkpoint record at 0/C000080"),
+        ["garbled"] = () => new(Stopped("failed", Incompatible).Readings with
+        {
+            Leftovers = new() { Servers = [new(Host, null, default)] },
+        }),
+        ["other version"] = () => Stopped("failed", Incompatible),
         ["no data"] = () => Stopped().WithUnit(unit => unit with { HasData = false }),
         ["no settings"] = () => Stopped().WithUnit(unit => unit with { IsConfigured = false }),
         ["empty host"] = () => WithoutBackups(Stopped().WithUnit(unit => unit with { HasData = false })),
@@ -42,6 +48,8 @@ public sealed class SingleServerScenarioTests
     [InlineData("stopped", "does not run", Start)]
     [InlineData("wrong setting", "does not run", Start)]
     [InlineData("damaged", "its data is damaged", Recover)]
+    [InlineData("garbled", "its data is damaged", Recover)]
+    [InlineData("other version", "does not run", Start)]
     [InlineData("no data", "is gone", Recover)]
     [InlineData("no settings", "postgresql.conf is missing", "Restore-DrConfiguration -Node db")]
     [InlineData("empty host", "is gone", "Restore-DrCluster")]

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Status.SingleServer;
 
@@ -23,6 +24,7 @@ internal static class StoppedServer
         {
             Cause = Causes.Join(Causes.OfDisk(state, server.Name), Causes.Of(server.Name, service)),
         };
+        var damaged = scenario with { Title = $"PostgreSQL on {server} cannot start: its data is damaged" };
         var full = NodeDisks.FindFull(state, server.Name);
         return service switch
         {
@@ -35,8 +37,13 @@ internal static class StoppedServer
                 Title = $"{scenario.Title}: its postgresql.conf is missing",
                 Next = NextCommand.RestoreConfiguration([server.Name]),
             },
-            { Error.Value.NeedsNewData: true } =>
-                Recover(now, scenario with { Title = $"PostgreSQL on {server} cannot start: its data is damaged" }),
+            { Error.Value.NeedsNewData: true } => Recover(now, damaged),
+            _ when HasGarbledControlFile(state, service) => Recover(now, damaged with
+            {
+                Cause = Causes.Join("pg_controldata finds no valid control file", scenario.Cause),
+                Decision = "Check the storage. Make sure that this is not a failed upgrade: PG_VERSION in the data "
+                    + $"directory must say {state.Topology.Postgres!.Version}.",
+            }),
             _ when server.Postgres.IsStarting => Starting(now, service, scenario),
             _ => Start(now, service, scenario),
         };
@@ -63,11 +70,18 @@ internal static class StoppedServer
         };
     }
 
+    // PostgreSQL compares the version in pg_control before its checksum, and so blames its own program (xlog.c).
+    private static bool HasGarbledControlFile(DeploymentState state, ServiceReading service) =>
+        state.Leftovers.Servers is [{ Control: (null, null) }]
+        && service.Error.Value?.Line.Contains("files are incompatible", StringComparison.Ordinal) is true;
+
     // Debian's unit ignores a failed start. So the cause is only in the server's log, and the advice asks again.
     private static ScenarioDraft Start(Situation now, ServiceReading service, ScenarioDraft scenario)
     {
         var node = now.State.Servers[0].Name;
-        var remedy = Causes.RemedyOf(now.State, node, NodeRole.Postgres);
+        var remedy = service.Error.Value?.Kind == FaultKind.Program
+            ? $"Install the program or library that the error names on {node}, in the version that the data needs."
+            : Causes.RemedyOf(now.State, node, NodeRole.Postgres);
         var hasFailed = service is { ActiveState: not "inactive", Error.Value: not null };
         var verb = service.ActiveState == "active" ? "restart" : "start";
         return scenario with
