@@ -31,7 +31,10 @@ fi
 # "Hot Standby", Administrator's Overview). The control file has the primary's last values.
 control() {
     for d in "$data" "$elsewhere"; do
-        if [ -n "$d" ] && [ -e "$d/global/pg_control" ]; then LC_ALL=C "$bin/pg_controldata" -D "$d"; fi
+        [ -n "$d" ] && [ -e "$d/global/pg_control" ] || continue
+        # A damaged file may be the reason for the recovery. pg_controldata prints its values all the same.
+        values=$(LC_ALL=C "$bin/pg_controldata" -D "$d" 2>&1) || continue
+        case $values in *' CRC '*) ;; *) printf '%s\n' "$values" ;; esac
     done
 }
 largest() { control | awk -F: -v name="$1 setting" '$1 == name && $2 + 0 > most { most = $2 + 0 } END { print most + 0 }'; }
