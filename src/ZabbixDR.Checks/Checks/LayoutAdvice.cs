@@ -32,7 +32,7 @@ internal sealed record LayoutAdvice
         RepairPages = "If a standby can read these tables, run Invoke-PatroniSwitchover, and Reset-PatroniMember for "
             + "the damaged server. Otherwise run Restore-PgPointInTime -Latest, which starts from a usable set.",
         Rebuilds = "Restore-DrSite and Restore-DrCluster accept",
-        HostRebuild = "Restore-DrSite",
+        DatabaseHostRepair = "Restore-DrSite",
         KeyCopy = "outside both sites",
         FrontendKey = "sites.SITE.frontend",
         FollowPrimary = "a load balancer must check Patroni's /primary",
@@ -59,7 +59,7 @@ internal sealed record LayoutAdvice
             + "Then take a full backup. The service is down while every page is rewritten.",
         RepairPages = "Run Restore-PgPointInTime -Latest, which starts from a usable set.",
         Rebuilds = "Restore-DrCluster accepts",
-        HostRebuild = "Restore-DrConfiguration",
+        DatabaseHostRepair = "Restore-DrConfiguration",
         KeyCopy = "away from the database host",
         FrontendKey = "zabbix.frontend",
         FollowPrimary = "not to a standby",
@@ -111,8 +111,8 @@ internal sealed record LayoutAdvice
     /// <summary>The cmdlets that read configuration archives, with their verb.</summary>
     public required string Rebuilds { get; init; }
 
-    /// <summary>The cmdlet that brings a host back while the database runs.</summary>
-    public required string HostRebuild { get; init; }
+    /// <summary>The cmdlet that brings back the services of a database host while there is a primary.</summary>
+    public required string DatabaseHostRepair { get; init; }
 
     /// <summary>Where to keep a copy of a key.</summary>
     public required string KeyCopy { get; init; }
@@ -124,4 +124,10 @@ internal sealed record LayoutAdvice
     public required string FollowPrimary { get; init; }
 
     public static LayoutAdvice Of(DrTopology topology) => topology.Layout().Choose(Cluster, SingleServer);
+
+    /// <summary>The cmdlet that brings back the services of some nodes while there is a primary.</summary>
+    public static string RepairOf(DrTopology topology, IEnumerable<string> nodes) =>
+        topology.NodesWith(NodeRole.Postgres).Any(server => nodes.Contains(server.Name))
+            ? Of(topology).DatabaseHostRepair
+            : "Restore-DrSite";
 }

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Configuration.Services;
 using ZabbixDR.Engine.Observation;
 
@@ -86,10 +87,11 @@ internal static class LostCompanion
             return null;
         }
 
+        var repair = LayoutAdvice.RepairOf(now.State.Topology, [node.Name]);
         var units = string.Join(", ", node.Companions.Value!.LostWithoutArchive);
         return now.Scenario($"{node} has lost {units}, and no archive here has them", "nothing", now.LossNow()) with
         {
-            Decision = $"Find an older copy, and give its Location to -ArchivePath of {now.Wording.HostRebuild}. "
+            Decision = $"Find an older copy, and give its Location to -ArchivePath of {repair}. "
                 + "Or set the services up by hand.",
             Next = s_listArchives,
             Note = IfRemoved([node]),

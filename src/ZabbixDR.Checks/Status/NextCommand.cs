@@ -65,11 +65,12 @@ internal static class NextCommand
     /// <summary>Rebuilds nodes: by the name of their site if they are all of it.</summary>
     public static CmdletCall Rebuild(DeploymentState state, IReadOnlyCollection<NodeReading> nodes)
     {
-        var (site, restore) = (nodes.First().Site, new CmdletCall(LayoutAdvice.Of(state.Topology).HostRebuild));
+        var (site, names) = (nodes.First().Site, nodes.Select(node => node.Name).ToList());
+        var restore = new CmdletCall(LayoutAdvice.RepairOf(state.Topology, names));
         var isWholeSite = state.Nodes.Where(node => node.Site == site).ToHashSet().SetEquals(nodes);
         return isWholeSite && state.Topology.ShownSite(site) is not ""
             ? restore.On(site)
-            : restore.With("Node", nodes.Select(node => node.Name));
+            : restore.With("Node", names);
     }
 
     /// <summary>Mounts a repository on a node.</summary>

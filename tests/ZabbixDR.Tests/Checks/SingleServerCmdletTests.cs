@@ -11,7 +11,7 @@ public sealed class SingleServerCmdletTests : IDisposable
         "Add-EtcdMember a", "Get-EtcdMember", "Get-EtcdSnapshot", "Get-PatroniCluster", "Get-PatroniConfiguration",
         "Get-PatroniMember", "Get-PgReplicationStatus", "Invoke-DrDrill", "Invoke-DrFailover A",
         "Invoke-DrSwitchback A", "Invoke-PatroniSwitchover", "Remove-EtcdMember a", "Remove-EtcdSnapshot -KeepLast 1",
-        "Repair-EtcdQuorum", "Reset-PatroniMember a", "Restart-PatroniMember a", "Restore-DrSite A",
+        "Repair-EtcdQuorum", "Reset-PatroniMember a", "Restart-PatroniMember a",
         "Restore-EtcdSnapshot -Fresh", "Resume-PatroniCluster", "Save-EtcdSnapshot",
         "Set-PatroniConfiguration -Parameter @{ work_mem = '8MB' }", "Suspend-PatroniCluster", "Test-DrSurvival",
         "Test-EtcdEndpoint", "Test-EtcdSnapshot a.db",
@@ -35,13 +35,14 @@ public sealed class SingleServerCmdletTests : IDisposable
         "Stop-DrRun", "Test-DrConfigurationBackup", "Test-DrNode", "Test-DrReadiness", "Test-DrTopology",
         "Test-PgBackRestConfiguration", "Test-PgBackRestRepository", "Test-PgBackRestStanza", "Test-PgRecoveryTarget",
         "Test-ZabbixFrontend", "Unblock-DrService", "Undo-DrRun", "Undo-ZabbixChange", "Uninstall-DrSchedule",
+        "Restore-DrSite",
         "Unprotect-PgBackRestBackup",
     ];
 
     private readonly string _folder = Directory.CreateTempSubdirectory("zabbixdr-single").FullName;
 
     public static TheoryData<string> Refused =>
-        new([.. s_needCluster, "New-DrPlan -EtcdFresh", "New-DrPlan -EtcdQuorum"]);
+        new([.. s_needCluster, "New-DrPlan -EtcdFresh", "New-DrPlan -EtcdQuorum", "Restore-DrSite A"]);
 
     [Fact]
     public void Each_cmdlet_is_in_exactly_one_list() => Assert.Equal(

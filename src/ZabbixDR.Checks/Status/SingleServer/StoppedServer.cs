@@ -83,11 +83,12 @@ internal static class StoppedServer
             ? $"Install the program or library that the error names on {node}, in the version that the data needs."
             : Causes.RemedyOf(now.State, node, NodeRole.Postgres);
         var hasFailed = service is { ActiveState: not "inactive", Error.Value: not null };
+        var search = $"Unless it was only killed, correct the cause. On {node}, see journalctl -u {service.Unit}";
         var verb = service.ActiveState == "active" ? "restart" : "start";
         return scenario with
         {
             Alone = service.IsLooping ? "systemd starts it again and again" : scenario.Alone,
-            Decision = remedy ?? (hasFailed ? "Correct what Cause names, unless the server was only killed." : null),
+            Decision = remedy ?? (hasFailed ? search : null),
             Next = NextCommand.Systemctl(now.State, node, service.Unit, verb),
             Note = "Then run Get-DrScenario again: systemctl may report success although the start has failed."
                 + (remedy is null && hasFailed ? $" Only if the data is damaged, run {s_recover}." : ""),
