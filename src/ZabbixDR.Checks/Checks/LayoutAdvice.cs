@@ -54,7 +54,8 @@ internal sealed record LayoutAdvice
         Restart = "restart PostgreSQL",
         StopAll = "stop PostgreSQL,",
         NoFailover = "",
-        BeginTimeline = "Dump Zabbix's database first. Then move the other server's segments out of the repository.",
+        BeginTimeline = "Make sure that the other server stays off. Give the repository a new path in the topology "
+            + "file, connect again, and run Install-PgBackRestConfiguration and Initialize-PgBackRestStanza.",
         EnableChecksums = "Stop PostgreSQL, run pg_checksums --enable on its data directory, and start it again. "
             + "Then take a full backup. The service is down while every page is rewritten.",
         RepairPages = "Run Restore-PgPointInTime -Latest, which starts from a usable set.",

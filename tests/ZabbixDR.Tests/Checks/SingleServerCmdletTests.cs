@@ -35,14 +35,13 @@ public sealed class SingleServerCmdletTests : IDisposable
         "Stop-DrRun", "Test-DrConfigurationBackup", "Test-DrNode", "Test-DrReadiness", "Test-DrTopology",
         "Test-PgBackRestConfiguration", "Test-PgBackRestRepository", "Test-PgBackRestStanza", "Test-PgRecoveryTarget",
         "Test-ZabbixFrontend", "Unblock-DrService", "Undo-DrRun", "Undo-ZabbixChange", "Uninstall-DrSchedule",
-        "Restore-DrSite",
-        "Unprotect-PgBackRestBackup",
+        "Unprotect-PgBackRestBackup", "Restore-DrSite",
     ];
 
     private readonly string _folder = Directory.CreateTempSubdirectory("zabbixdr-single").FullName;
 
     public static TheoryData<string> Refused =>
-        new([.. s_needCluster, "New-DrPlan -EtcdFresh", "New-DrPlan -EtcdQuorum", "Restore-DrSite A"]);
+        new([.. s_needCluster, "New-DrPlan -EtcdFresh", "New-DrPlan -EtcdQuorum"]);
 
     [Fact]
     public void Each_cmdlet_is_in_exactly_one_list() => Assert.Equal(

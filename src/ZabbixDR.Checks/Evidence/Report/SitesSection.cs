@@ -63,7 +63,7 @@ internal static class SitesSection
         _ when status.Nodes.Count(node => node.AcceptsWrites is true) > 1 => ("bad", "split brain"),
         { Primary: null, IsPrimaryUnknown: true } => ("unknown", "primary not known"),
         { Primary: null } => ("bad", "no primary"),
-        { IsSingleServer: true } => ("main", $"its host's loss costs {status.LossWithHost ?? "an unknown amount"}"),
+        { IsSingleServer: true } => ("main", $"lost with its host: {status.LossWithHost ?? "not known"}"),
         { SyncStandbys: null } => ("unknown", "replication not known"),
         { SyncStandbys: [] } => ("warn", "no synchronous standby"),
         { SyncStandbys: { } standbys } => ("main", $"synchronous to {string.Join(", ", standbys)}"),
