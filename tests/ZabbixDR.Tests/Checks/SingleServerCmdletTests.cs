@@ -14,7 +14,7 @@ public sealed class SingleServerCmdletTests : IDisposable
         "Repair-EtcdQuorum", "Reset-PatroniMember a", "Restart-PatroniMember a",
         "Restore-EtcdSnapshot -Fresh", "Resume-PatroniCluster", "Save-EtcdSnapshot",
         "Set-PatroniConfiguration -Parameter @{ work_mem = '8MB' }", "Suspend-PatroniCluster", "Test-DrSurvival",
-        "Test-EtcdEndpoint", "Test-EtcdSnapshot a.db",
+        "Test-EtcdEndpoint", "Test-EtcdSnapshot a.db -Node db",
     ];
 
     private static readonly string[] s_work =
