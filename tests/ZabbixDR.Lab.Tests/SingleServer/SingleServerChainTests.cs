@@ -1,0 +1,174 @@
+namespace ZabbixDR.Lab.Tests;
+
+/// <summary>A single server goes through its disasters, with no reset between them.</summary>
+public sealed class SingleServerChainTests(LabFixture fixture) : SingleServerRebuildChain(fixture)
+{
+    private const string Standby = "/var/tmp/standby";
+
+    private string Data => Lab.HostPaths.PostgresData;
+
+    private string Bin => Lab.HostPaths.PostgresPrograms;
+
+    [Fact]
+    public async Task A_server_without_backups_is_protected_recovered_and_rebuilt()
+    {
+        await ProtectAsync();
+        await RestoreDeletedHostAsync();
+        await RecoverWithCurrentSettingsAsync();
+        await RecoverDamagedDataAsync("");
+        await RebuildOnNewHostAsync();
+    }
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    [Trait(TestMethod.MinutesTrait, "9")]
+    public async Task Each_recovery_runs_unaided_and_every_confirmed_row_is_accounted_for()
+    {
+        await ProtectAsync();
+        Assert.True(Assert.Single(Run("Invoke-PgRestoreDrill").As<PgRestoreDrill>()).Passed);
+        await RefuseManagedServerAsync();
+        await RestoreDeletedHostAsync();
+        await RestoreDroppedTableAsync();
+        await RecoverWithCurrentSettingsAsync();
+        await KeepHistoryAsync();
+        await RollBackAndResumeAsync();
+        await RecoverBesideStandbyAsync();
+        await RecoverDamagedDataAsync("");
+        await RecoverDamagedDataAsync("-InPlace");
+        await RebuildOnNewHostAsync();
+    }
+
+    private async Task ProtectAsync()
+    {
+        BeginBackups();
+        Run("Backup-DrConfiguration");
+        await RequireServiceAsync();
+        RequireNoFailure("Test-DrReadiness");
+    }
+
+    private async Task RefuseManagedServerAsync()
+    {
+        await ShellAsync($"echo {{}} >{Data}/patroni.dynamic.json");
+        Refuse("Restore-PgPointInTime -Latest", "ServerManagedElsewhere", "patroni.dynamic.json");
+        Refuse("Enable-PgWalArchiving -Restart", "ServerManagedElsewhere");
+        await ShellAsync($"rm {Data}/patroni.dynamic.json");
+    }
+
+    private async Task RestoreDeletedHostAsync()
+    {
+        const string Values = "SELECT count(*) FROM hosts JOIN items USING (hostid) JOIN history_uint USING (itemid) "
+            + "WHERE host = 'web01'";
+        await QueryAsync(
+            """
+            INSERT INTO hosts (hostid, host, name) VALUES (900001, 'web01', 'web01');
+            INSERT INTO hosts_groups VALUES (900001, 900001, 2);
+            INSERT INTO items (itemid, hostid, type, value_type, key_, name) VALUES (900001, 900001, 2, 3, 'a', 'a');
+            INSERT INTO history_uint SELECT 900001, extract(epoch FROM now()) - n, n, 0 FROM generate_series(1, 9) n
+            """);
+        await QueryAsync(
+            """
+            DELETE FROM hosts_groups WHERE hostid = 900001;
+            DELETE FROM items WHERE hostid = 900001;
+            DELETE FROM hosts WHERE hostid = 900001
+            """);
+
+        Run("@(Find-PgRecoveryTarget -After 5m -Table hosts -ArchiveWal)[-1] | Undo-ZabbixChange");
+
+        Assert.Equal("9", await QueryAsync(Values));
+        await RequireServiceAsync();
+    }
+
+    private async Task RestoreDroppedTableAsync()
+    {
+        var rows = await QueryAsync("SELECT count(*) FROM widget_field");
+        await QueryAsync("DROP TABLE widget_field");
+
+        Run("@(Find-PgRecoveryTarget -After 1m -ArchiveWal | Where-Object IsDestructive)[-1] | "
+            + "Restore-PgTable widget_field -Exclusive");
+
+        Assert.Equal(rows, await QueryAsync("SELECT count(*) FROM widget_field"));
+    }
+
+    // The setting is newer than the backup and than the target.
+    private async Task RecoverWithCurrentSettingsAsync()
+    {
+        await RecoverToPointInTimeAsync(() => QueryAsync("ALTER SYSTEM SET archive_timeout = 45"));
+
+        Assert.Equal("45s", await QueryAsync("SHOW archive_timeout"));
+        await RequireNoRecoverySettingAsync();
+    }
+
+    private async Task KeepHistoryAsync()
+    {
+        var (kept, target) = (Rows.Count, DateTimeOffset.UtcNow);
+        await QueryAsync("INSERT INTO history_uint VALUES (900001, extract(epoch FROM now()) + 1, 4711, 0)");
+
+        Run($"Restore-PgPointInTime '{target:O}' -KeepHistory");
+
+        await RequireServiceAsync(lostAfter: kept);
+        Assert.Equal("1", await QueryAsync("SELECT count(*) FROM history_uint WHERE value = 4711"));
+    }
+
+    // The restore fails while the service is stopped.
+    private async Task RollBackAndResumeAsync()
+    {
+        const string Recovery = "Restore-PgPointInTime -Latest";
+        var set = Run("Get-PgBackRestBackup -Latest").As<PgBackRestBackup>()[0].Label;
+        var files = $"/mnt/backup/pgbackrest/backup/*/{set}/pg_data";
+        await ShellAsync($"chmod 0 {files}");
+
+        Refuse(Recovery, "StepFailed");
+        var start = await Lab.ExecAsync(Host, "runuser", "-u", "postgres", "--", "pg_ctlcluster", "17", "main", "start");
+        Assert.NotEqual(0, start.ExitCode);
+        Run("Get-DrRun | Where-Object Status -eq Failed | Undo-DrRun");
+        await RequireServiceAsync();
+        await ArchiveWalAsync();
+
+        Refuse(Recovery, "StepFailed");
+        await ShellAsync($"chmod 750 {files}");
+        Run("Get-DrRun | Where-Object Status -eq Failed | Resume-DrRun");
+        await RequireServiceAsync();
+    }
+
+    // Commits wait for the standby, which cannot follow the recovered server.
+    private async Task RecoverBesideStandbyAsync()
+    {
+        await ShellAsync(
+            $"cd /; runuser -u postgres -- sh -ec 'pg_basebackup -c fast -R -D {Standby}; cd {Standby}; "
+            + $"echo port=5544 >postgresql.conf; touch pg_hba.conf pg_ident.conf; echo local all all peer >pg_hba.conf; "
+            + $"{Bin}/pg_ctl start -D . -o \"-c archive_mode=off -c max_connections=500\" -l log' </dev/null");
+        await QueryAsync("ALTER SYSTEM SET synchronous_standby_names = '*'");
+        await QueryAsync("SELECT pg_reload_conf()");
+        Run("Invoke-PgBackRestBackup Diff");
+        var (kept, target) = (Rows.Count, DateTimeOffset.UtcNow);
+        Assert.True(await Rows.GrowsAsync(TimeSpan.FromMinutes(1)));
+
+        Refuse($"Restore-PgPointInTime '{target:O}'", "StandbyAttached", "walreceiver", "-AcceptStandbyRebuild");
+        var run = Run($"Restore-PgPointInTime '{target:O}' -AcceptStandbyRebuild").As<DrRun>()[0];
+
+        await RequireServiceAsync(lostAfter: kept);
+        Assert.Contains(run.ToDo, task => task.Contains("pg_basebackup", StringComparison.Ordinal));
+        await ShellAsync($"cd /; runuser -u postgres -- {Bin}/pg_ctl stop -D {Standby} -m immediate; rm -r {Standby}");
+    }
+
+    // One complete segment and the open one are not archived when the server crashes.
+    private async Task RecoverDamagedDataAsync(string options)
+    {
+        await ShellAsync("pkill -STOP -u postgres -f 'postgres: .*archiver'");
+        Assert.True(await Rows.GrowsAsync(TimeSpan.FromMinutes(1)));
+        await QueryAsync("SELECT pg_switch_wal()");
+        Assert.True(await Rows.GrowsAsync(TimeSpan.FromMinutes(1)));
+        await ShellAsync($"rm {Data}/global/pg_control; systemctl kill --signal=KILL {Unit}");
+
+        var advice = "";
+        await Wait.UntilAsync(
+            "the advice",
+            TimeSpan.FromMinutes(1),
+            () => (advice = Run("Get-DrScenario").As<DrScenario>()[0].Next!).StartsWith("Restore-Pg") ? null : advice,
+            default);
+        Run($"{advice} {options}");
+
+        await RequireServiceAsync();
+        await RequireNoRecoverySettingAsync();
+    }
+}
