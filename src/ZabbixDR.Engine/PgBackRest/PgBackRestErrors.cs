@@ -297,7 +297,8 @@ internal static partial class PgBackRestErrors
     private static DrException ArchivingDisabled(string node, NodeCommand command, int code, string text) =>
         DrException.Of(
             DrErrorKind.Precondition, node, Running(command), Back(code, text),
-            "Set archive_mode and archive_command, and restart PostgreSQL. Enable-PgWalArchiving -Restart does both.");
+            "Set archive_mode and archive_command, and restart PostgreSQL. Enable-PgWalArchiving -Restart does both.")
+        .Advising(RepairCmdlets.EnableArchiving);
 
     /// <error>The passphrase in pgBackRest's configuration does not open the repository.</error>
     private static DrException CipherPassRefused(string node, NodeCommand command, int code, string text) =>

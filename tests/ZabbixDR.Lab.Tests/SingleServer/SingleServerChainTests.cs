@@ -67,9 +67,11 @@ public sealed class SingleServerChainTests(LabFixture fixture) : SingleServerReb
             """);
         await QueryAsync(
             """
+            BEGIN;
             DELETE FROM hosts_groups WHERE hostid = 900001;
             DELETE FROM items WHERE hostid = 900001;
-            DELETE FROM hosts WHERE hostid = 900001
+            DELETE FROM hosts WHERE hostid = 900001;
+            COMMIT
             """);
 
         Run("@(Find-PgRecoveryTarget -After 5m -Table hosts -ArchiveWal)[-1] | Undo-ZabbixChange");
@@ -118,7 +120,7 @@ public sealed class SingleServerChainTests(LabFixture fixture) : SingleServerReb
         await ShellAsync($"chmod 0 {files}");
 
         Refuse(Recovery, "StepFailed");
-        var start = await Lab.ExecAsync(Host, "runuser", "-u", "postgres", "--", "pg_ctlcluster", "17", "main", "start");
+        var start = await Lab.ExecAsync(Host, "sh", "-c", "runuser -u postgres -- pg_ctlcluster 17 main start");
         Assert.NotEqual(0, start.ExitCode);
         Run("Get-DrRun | Where-Object Status -eq Failed | Undo-DrRun");
         await RequireServiceAsync();
@@ -135,7 +137,7 @@ public sealed class SingleServerChainTests(LabFixture fixture) : SingleServerReb
     {
         await ShellAsync(
             $"cd /; runuser -u postgres -- sh -ec 'pg_basebackup -c fast -R -D {Standby}; cd {Standby}; "
-            + $"echo port=5544 >postgresql.conf; touch pg_hba.conf pg_ident.conf; echo local all all peer >pg_hba.conf; "
+            + "echo port=5544 >postgresql.conf; touch pg_ident.conf; echo local all all peer >pg_hba.conf; "
             + $"{Bin}/pg_ctl start -D . -o \"-c archive_mode=off -c max_connections=500\" -l log' </dev/null");
         await QueryAsync("ALTER SYSTEM SET synchronous_standby_names = '*'");
         await QueryAsync("SELECT pg_reload_conf()");
