@@ -113,7 +113,8 @@ internal sealed class DeadServices(
             _ when fence.IsThere => $"it is fenced by {UnitFence.PathFor(service.Unit)}",
             NodeRole.Postgres =>
                 await _guard.FindObstacleAsync(service.Node, service.Unit, cancellation).ConfigureAwait(false),
-            not NodeRole.Etcd when _withoutPatroni.Contains(service.Node) => $"its unit could start {deployment.Layout.Service} there",
+            not NodeRole.Etcd when _withoutPatroni.Contains(service.Node) =>
+                $"its unit could start {deployment.Layout.Service} there",
             _ => null,
         };
     }

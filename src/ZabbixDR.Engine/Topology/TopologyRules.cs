@@ -8,8 +8,8 @@ internal static class TopologyRules
     public static void Check(DrTopology topology, YamlSection root)
     {
         Needs(root, "postgres", topology.Postgres is null, topology, NodeRole.Postgres);
-        var checkLayout = topology.Layout().Choose<Action<DrTopology, YamlSection>>(CheckCluster, SingleServerRules.Check);
-        checkLayout(topology, root);
+        var check = topology.Layout().Choose<Action<DrTopology, YamlSection>>(CheckCluster, SingleServerRules.Check);
+        check(topology, root);
         CheckEtcdPlacement(topology, root);
         CheckEtcdCredentials(topology.Etcd, root);
         CheckCopies(topology, root, "etcd", "etcd.snapshots.copies", topology.Etcd?.SnapshotCopies);

@@ -86,16 +86,11 @@ internal sealed record PointInTimeRecovery(
             member,
             configuration,
             facts.Zabbix);
-        var voters = state.EtcdVoters().Select(voter => voter.Name);
         return recovery with
         {
             Off = facts.Off,
             ForeignStandbys = facts.ForeignStandbys,
-            NoOtherLeader = member is null ? null : VerifyNoOtherLeader.Plan(voters, state.Drift.Members.KnownNames) with
-            {
-                Timeline = state.Keys?.Timeline ?? 0,
-                Recovered = target,
-            },
+            NoOtherLeader = member is null ? null : NoOtherLeaderIn(state, target),
             Leaves = recovery.StopsFirst ? null : leaves,
             IsArchivingBroken = facts.Archiver is { IsFailing: true } or { OldestWaiting.TotalMinutes: > 1 },
         };
@@ -150,6 +145,13 @@ internal sealed record PointInTimeRecovery(
         const string Tried = "Looking for a healthy etcd member, which Patroni needs to promote a server";
         return (primary, target, state.RequireEtcdVoters(Tried)[0].Name);
     }
+
+    private static VerifyNoOtherLeader NoOtherLeaderIn(DeploymentState state, string target) =>
+        VerifyNoOtherLeader.Plan(state.EtcdVoters().Select(voter => voter.Name), state.Drift.Members.KnownNames) with
+        {
+            Timeline = state.Keys?.Timeline ?? 0,
+            Recovered = target,
+        };
 
     private static void RequireAgreements(DeploymentState state, string? target, bool hasPrimary)
     {

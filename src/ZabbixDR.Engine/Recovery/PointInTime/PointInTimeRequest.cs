@@ -92,8 +92,8 @@ public sealed record PointInTimeRequest(
 
         if (Fenced is { Count: > 0 })
         {
-            var rewind = plan.First<WaitForPrimary>() is null ? "" : " Patroni rewinds the old data of a database host.";
-            yield return $"{string.Join(", ", Fenced)} was left out. When a host is back, follow Get-DrScenario.{rewind}";
+            yield return $"{string.Join(", ", Fenced)} was left out. When a host is back, follow Get-DrScenario."
+                + (plan.First<WaitForServer>() is null ? " Patroni rewinds the old data of a database host." : "");
         }
     }
 

@@ -46,6 +46,7 @@ public sealed class ServerSettingsTests
         string.Join(' ', changes.Select(change => change.Key));
 
     private static Dictionary<string, string> Values(string changed) =>
-        $"{Defaults}|{changed}".Split('|', StringSplitOptions.RemoveEmptyEntries).Select(setting => setting.Split('=', 2))
+        $"{Defaults}|{changed}".Split('|', StringSplitOptions.RemoveEmptyEntries)
+            .Select(setting => setting.Split('=', 2))
             .GroupBy(pair => pair[0]).ToDictionary(same => same.Key, same => same.Last()[1]);
 }

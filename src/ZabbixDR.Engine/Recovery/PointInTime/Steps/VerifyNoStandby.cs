@@ -59,7 +59,7 @@ internal sealed record VerifyNoStandby : NodeStep
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         await ReadAsync(Seen, Deployment.Topology.Postgres!, cancellation).ConfigureAwait(false) is [_, ..] found
-            ? throw StandbyAttached(Node!, found, "Nothing was stopped. Roll back with Undo-DrRun.")
+            ? throw StandbyAttached(Node!, found, "Nothing was stopped.")
             : StepState.Done("there is none");
 
     public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>

@@ -71,5 +71,5 @@ internal sealed record VerifyLastCommit : StandaloneServerStep
         $"{finding}: a segment in between is missing or damaged",
         Server.Elsewhere is null
             ? "This data is not in use."
-            : "This data is not in use. If the old data can still start, Undo-DrRun returns to it without a loss.");
+            : "This data is not in use. If the old data can still start, a rollback returns to it without a loss.");
 }

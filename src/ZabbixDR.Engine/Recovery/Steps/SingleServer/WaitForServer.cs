@@ -8,7 +8,8 @@ using ZabbixDR.Engine.Runs.Prerequisites;
 namespace ZabbixDR.Engine.Recovery.Steps.SingleServer;
 
 /// <summary>
-/// Waits until a single server accepts writes. Debian's unit ignores a failed start, so only the server's answer counts.
+/// Waits until a single server accepts writes. Debian's unit ignores a failed start, so only the server's answer
+/// counts.
 /// </summary>
 internal sealed record WaitForServer : WaitForWrites
 {
