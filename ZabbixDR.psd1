@@ -6,7 +6,7 @@
     Author                 = 'The ZabbixDR developers'
     CompanyName            = 'ZabbixDR'
     Copyright              = '(c) The ZabbixDR developers'
-    Description            = 'Backs up a two-site Zabbix deployment (Zabbix server HA, PostgreSQL under Patroni, pgBackRest, etcd, configuration files), says whether it could be recovered, and recovers it.'
+    Description            = 'Backs up Zabbix on one PostgreSQL server or on a Patroni cluster (pgBackRest, etcd, configuration files), says whether it could be recovered, and recovers it.'
     PowerShellVersion      = '7.4'
     CompatiblePSEditions   = @('Core')
     FormatsToProcess       = @('ZabbixDR.Format.ps1xml')

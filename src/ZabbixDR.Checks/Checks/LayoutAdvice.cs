@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks;
@@ -36,6 +37,8 @@ internal sealed record LayoutAdvice
         KeyCopy = "outside both sites",
         FrontendKey = "sites.SITE.frontend",
         FollowPrimary = "a load balancer must check Patroni's /primary",
+        PermanentSlot = "remove it from slots in Patroni's configuration (patronictl edit-config), or "
+            + "if it is not there, ",
     };
 
     public static LayoutAdvice SingleServer { get; } = new()
@@ -123,6 +126,14 @@ internal sealed record LayoutAdvice
 
     /// <summary>The rest of the sentence "Make DBHost lead to the primary".</summary>
     public required string FollowPrimary { get; init; }
+
+    /// <summary>What must be done before a slot is dropped, if something would create it again.</summary>
+    private string PermanentSlot { get; init; } = "";
+
+    /// <summary>How to get rid of a slot that nobody needs.</summary>
+    public string DropSlot(ReplicationSlot slot) =>
+        $"If nobody needs slot {slot.Name}, {PermanentSlot}run SELECT pg_drop_replication_slot('{slot.Name}'). "
+        + "The next checkpoint frees its WAL. max_slot_wal_keep_size limits every slot. Never delete files in pg_wal.";
 
     public static LayoutAdvice Of(DrTopology topology) => topology.Layout().Choose(Cluster, SingleServer);
 

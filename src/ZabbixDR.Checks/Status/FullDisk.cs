@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
@@ -68,8 +69,12 @@ internal static class FullDisk
         {
             Cause = Causes.Join(
                 [Causes.OfDisk(state, node), .. state.Node(node).Services.Select(one => Causes.Of(node, one))]),
-            Decision = NodeDisks.FindRetainingSlot(facts, disk)?.Remedy
-                ?? (isArchiving ? $"Repair the archiving: PostgreSQL keeps all WAL until then. {remedy}" : remedy),
+            Decision = NodeDisks.FindRetainingSlot(facts, disk) switch
+            {
+                { } slot => LayoutAdvice.Of(state.Topology).DropSlot(slot),
+                _ when isArchiving => $"Repair the archiving: PostgreSQL keeps all WAL until then. {remedy}",
+                _ => remedy,
+            },
             Next = isArchiving ? NextCommand.Diagnose : ShowUsage(state, node, disk),
         };
     }

@@ -69,12 +69,13 @@ internal sealed class ReplicationSlots : Check<SlotGrowth>
                where slot is { IsActive: false, IsLimited: false } || slot.RetainedBytes > free
                let limit = slot.IsLimited ? "" : ", without a limit"
                let member = MemberOf(state, slot)
+               let drop = LayoutAdvice.Of(state.Topology).DropSlot(slot)
                select Verdict.Warn(
                    server.Name,
                    Expected,
                    $"{slot.Name}: {ByteSize.ToText(slot.RetainedBytes)}",
                    $"{slot}{limit}{TimeLeft(state, facts, free, growth.Written)}",
-                   member is null ? slot.Remedy : $"Let {member} follow again: see Get-DrScenario. {slot.Remedy}");
+                   member is null ? drop : $"Let {member} follow again: see Get-DrScenario. {drop}");
     }
 
     private static string TimeLeft(DeploymentState state, ServerFacts facts, long? free, WalSinceStart? written)
