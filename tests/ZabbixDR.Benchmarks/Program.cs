@@ -33,6 +33,7 @@ if (args is ["--help"] or ["-h"])
         first-command, configuration, recovery, distance, history, undo, undo-hosts, undo-values, search, wal-search,
         failover, site, cluster and ssh need a lab that is up: default, or the one that ZABBIXDR_LAB names. history,
         failover, site, cluster, the searches and those of undo reset it. undo-values needs the generation reference.
+        readiness-single also needs a lab with the name and the generation single.
 
           --only A[,B]     those only; all by default
           --rounds N       how many pairs of runs; 5 by default, and one before that is thrown away
@@ -60,6 +61,7 @@ foreach (var (name, run) in new (string, Func<int, Task<bool>>)[]
     ("snapshot", SnapshotBenchmark.RunAsync),
     ("snapshot-status", StatusBenchmark.RunAsync),
     ("readiness", ReadinessBenchmark.RunAsync),
+    ("readiness-single", ReadinessBenchmark.SingleServerAsync),
     ("report", ReadinessBenchmark.ReportAsync),
     ("first-command", ReadinessBenchmark.FirstCommandAsync),
     ("configuration", ConfigurationBenchmark.RunAsync),

@@ -7,6 +7,7 @@ namespace ZabbixDR.Benchmarks;
 internal static class ReadinessBenchmark
 {
     private const double Goal = 1;
+    private const double SingleServerGoal = 0.4;
     private const double ReportGoal = 1.3;
     private const double FirstCommandGoal = 1.5;
     private const string Readiness = "$null = Test-DrReadiness";
@@ -29,6 +30,23 @@ internal static class ReadinessBenchmark
         Duel.Row("Test-DrReadiness, s", pairs.Select(pair => pair.Ours));
         var ratio = Duel.Row("time, ours / the checklist's", pairs.Select(pair => pair.Ours / pair.Base));
         return Duel.Judge($"at most {Goal:0.0} of the checklist's time (median of the pairs)", ratio <= Goal);
+    }
+
+    /// <summary>The lab "single" against the cluster, which both must be up.</summary>
+    public static async Task<bool> SingleServerAsync(int rounds)
+    {
+        await using var cluster = await OpenShellAsync(await OpenLabAsync());
+        await BackUpAsync(cluster);
+        await using var single = await OpenShellAsync(TwoSiteLab.Open("single"));
+        const string Backups = "Invoke-PgBackRestBackup Full; Backup-DrConfiguration";
+        (await single.TypeAsync($"{RecoveryRun.BeginArchiving}; {Backups}")).OrThrow();
+
+        Console.WriteLine($"readiness-single: Test-DrReadiness, {rounds} pairs");
+        var pairs = await PairsAsync(rounds, () => TimeAsync(cluster, Readiness), () => TimeAsync(single, Readiness));
+        Duel.Row("the cluster, s", pairs.Select(pair => pair.Base));
+        Duel.Row("the single server, s", pairs.Select(pair => pair.Ours));
+        var ratio = Duel.Row("time, single server / cluster", pairs.Select(pair => pair.Ours / pair.Base));
+        return Duel.Judge($"at most {SingleServerGoal:0.0} of the cluster's time", ratio <= SingleServerGoal);
     }
 
     public static async Task<bool> ReportAsync(int rounds)

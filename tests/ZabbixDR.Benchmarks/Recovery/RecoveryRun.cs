@@ -10,6 +10,10 @@ namespace ZabbixDR.Benchmarks;
 /// </summary>
 internal sealed class RecoveryRun(Disaster disaster, ConfirmedRows rows)
 {
+    /// <summary>The lab of a single server begins without archiving.</summary>
+    public const string BeginArchiving =
+        "Install-PgBackRestConfiguration; Initialize-PgBackRestStanza -SkipCheck; Enable-PgWalArchiving -Restart";
+
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(0.5);
 
     // How long Zabbix and the client may take to write once the last command has ended.
@@ -40,10 +44,7 @@ internal sealed class RecoveryRun(Disaster disaster, ConfirmedRows rows)
         await using var shell = await OperatorShell.OpenAsync(Lab, Repository.StagedModule, Lab.TopologyFile, default);
         shell.Limit = Disaster.Limit;
 
-        // The lab of a single server begins without archiving.
-        var first = Lab.Plan.Generation.IsSingle
-            ? "Install-PgBackRestConfiguration; Initialize-PgBackRestStanza -SkipCheck; Enable-PgWalArchiving -Restart"
-            : "Save-EtcdSnapshot";
+        var first = Lab.Plan.Generation.IsSingle ? BeginArchiving : "Save-EtcdSnapshot";
         const string Backups = "Backup-DrConfiguration; Invoke-PgBackRestBackup Full";
         (await shell.TypeAsync($"Export-DrRunbook '{Runbook}' -Force; {first}; {Backups}")).OrThrow();
         var (answers, primary) = (await RunbookAnswers.ReadAsync(Lab), await Lab.LeaderAsync());
