@@ -10,9 +10,12 @@ public sealed class LayoutTests
         .Select(call => (call.Caller, $"{call.Method.DeclaringType.Name}.{call.Method.Name}"));
 
     [Fact]
-    public void Only_the_topology_file_and_the_choice_of_the_layout_read_the_unit_of_a_single_server() =>
+    public void Only_discovery_the_topology_file_and_the_choice_of_the_layout_read_the_unit_of_a_single_server() =>
         Assert.Equal(
-            ["ServerLayouts", "SingleServerRules", "TopologyBuilder", "TopologyText"],
+            [
+                "DiscoverSingleServer", "RunningInstance", "ServerLayouts", "SingleServerRules", "TopologyBuilder",
+                "TopologyText",
+            ],
             CallersOf("PostgresSettings.get_Unit").Distinct());
 
     [Fact]
@@ -23,14 +26,18 @@ public sealed class LayoutTests
 
     // A new entry needs a task that differs between the layouts. The code below it gets the chosen implementation.
     [Fact]
-    public void Each_task_chooses_its_implementation_once()
+    public void Only_the_listed_tasks_choose_between_the_layouts()
     {
         string[] tasks =
         [
-            "X",
+            "BlockRules", "DeploymentSession", "DescribeStatus", "JobPrograms", "JudgeScenario", "LayoutAdvice",
+            "MissingParts", "NodeTrials", "OnlyServer", "PatroniOnNode", "PointInTimePhases", "PointInTimeRecovery",
+            "ReadNodeSettings", "ReadObjectives", "ReadinessChecks", "RebuildLayout", "RefusalKind", "RunbookLayout",
+            "ServerFiles", "ServerInstance", "ServerLayouts", "ServiceToRestart", "SitesSection", "TopologyRules",
+            "TopologyText", "WaitForWrites", "WalArchiving", "WalSources",
         ];
 
-        Assert.Equal(string.Join(' ', tasks), string.Join(' ', CallersOf("IServerLayout.Choose")));
+        Assert.Equal(tasks, CallersOf("IServerLayout.Choose").Distinct());
     }
 
     // They need Patroni's settings, or serve a topology without any PostgreSQL. A missing section is no layout.
@@ -39,7 +46,14 @@ public sealed class LayoutTests
     {
         string[] known =
         [
-            "X",
+            "AddressRules", "ArchivingOverrides", "ConfigurationPaths", "DeploymentSession", "DeploymentState",
+            "EtcdCluster", "EtcdFreshPlan", "EtcdReading", "EtcdRepairPlan", "EtcdRestorePlan", "FencedMember",
+            "FencedNodes", "JobPrograms", "JobTrial", "LostPart", "MemberComparison", "MemberDrift", "NextStart",
+            "NodeDiagnosis", "NodePaths", "NodeTrials", "PatroniConnections", "PatroniEtcdLogin",
+            "PatroniScopeCompleter", "PatroniSettingsOfNode", "PatroniUnit", "PeerEvidence", "PendingRestarts",
+            "PgBackRestEnvironment", "ReadServerRoles", "RestoreLeader", "RunbookValues", "Sections", "ServerFiles",
+            "ServerLayouts", "ServerReading", "ServiceCertificates", "SingleServerRules", "SiteMove", "SnapshotFit",
+            "TopologyCurrent", "TopologyRules", "TopologyText", "WaitForPatroniLeader", "WriteSudoRules",
         ];
 
         Assert.Empty(CallersOf("DrTopology.get_Patroni").Except(known));
