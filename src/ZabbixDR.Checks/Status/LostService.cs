@@ -146,7 +146,7 @@ internal static class LostService
                 when remedy is not null && service.Age < s_starting => Joining(node, scenario) with
                 {
                     Alone = $"nothing, unless the cause is corrected already: {node} has just started",
-                    Decision = $"If it does not join: {remedy}",
+                    Decision = $"If it does not recover: {remedy}",
                 },
             _ when remedy is not null => scenario with { Decision = remedy, Next = again },
             _ when failure?.Kind is DrErrorKind.Authentication or DrErrorKind.Permission =>

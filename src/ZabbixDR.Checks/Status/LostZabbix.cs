@@ -147,6 +147,7 @@ internal static class LostZabbix
     {
         var (state, primary) = (now.State, now.State.Primary!.Name);
         var title = IsOutage(state) && state.Zabbix.Unreported.Count == state.Readings.Zabbix.Count
+            && state.Readings.Zabbix.Count > 1
             ? $"No Zabbix server reports; repair the one on {server.Name} first"
             : $"The Zabbix server on {server.Name} does not report";
         var scenario = LostService.Of(now, server.Name, NodeRole.ZabbixServer, Of(now, title));

@@ -121,7 +121,7 @@ internal static partial class PgBackRestErrors
     public static DrException RepositoryMissing(string node, string stanza, int? repository, string? unmounted = null)
     {
         var (cause, remedy) = unmounted is null
-            ? ("its directory is missing or has no files",
+            ? ("the directory that pgbackrest.conf names on this node is missing or has no files",
                 "If it should have backups, this is the wrong storage: check that the right one is mounted. "
                 + "Run pgbackrest stanza-create only in a new repository.")
             : ($"/etc/fstab has a file system for {unmounted}, which is not mounted", $"Mount it: mount {unmounted}.");

@@ -65,16 +65,23 @@ internal sealed record ControlFile(
             AcceptedExitCodes = [0, 1],
         };
 
-        // Of a damaged file, it prints a warning about the CRC, and then whatever the bytes say.
-        var printed = await node.RunAsync(read, cancellation).ConfigureAwait(false);
-        var isDamaged = $"{printed.Output}{printed.Error}".Contains(" CRC ", StringComparison.Ordinal);
-        return isDamaged ? null : Parse(printed.Lines);
+        return Parse(await node.RunAsync(read, cancellation).ConfigureAwait(false));
     }
 
-    /// <summary>Reads the output; null if it has another format.</summary>
+    /// <summary>Reads both streams: from PostgreSQL 17 on, the warning about a damaged file is on stderr.</summary>
+    public static ControlFile? Parse(CommandResult printed) => Parse(printed.Lines.Append(printed.Error));
+
+    /// <summary>Reads the output; null if it has another format, or if the file is damaged.</summary>
     public static ControlFile? Parse(IEnumerable<string> lines)
     {
-        var values = lines.Select(line => line.Split(':', 2)).Where(pair => pair.Length == 2)
+        // Of a damaged file, pg_controldata prints a warning about the CRC, and then whatever the bytes say.
+        var all = lines.ToList();
+        if (all.Exists(line => line.Contains(" CRC ", StringComparison.Ordinal)))
+        {
+            return null;
+        }
+
+        var values = all.Select(line => line.Split(':', 2)).Where(pair => pair.Length == 2)
             .DistinctBy(pair => pair[0]).ToDictionary(pair => pair[0], pair => pair[1].Trim());
         string Of(string name) => values.GetValueOrDefault(name, "");
         PgLsn Position(string name) => PgLsn.Parse(values.GetValueOrDefault(name, "0/0"));

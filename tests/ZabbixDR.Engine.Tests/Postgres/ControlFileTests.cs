@@ -35,6 +35,16 @@ public sealed class ControlFileTests
     public void What_is_no_control_file_is_told_apart() =>
         Assert.Null(ControlFile.Parse(["pg_controldata: error: could not open file"]));
 
+    [Theory]
+    [InlineData("WARNING: Calculated CRC checksum does not match value stored in file.")]
+    [InlineData("pg_controldata: warning: calculated CRC checksum does not match value stored in control file")]
+    public void The_values_of_a_damaged_file_are_not_read(string warning) => Assert.Null(ControlFile.Parse(
+    [
+        "Min recovery ending loc's timeline:   4011234567",
+        .. File.ReadAllLines(Path.Combine(s_folder, "controldata-primary.txt")),
+        warning,
+    ]));
+
     private static ControlFile Read(string server) =>
         ControlFile.Parse(File.ReadAllLines(Path.Combine(s_folder, $"controldata-{server}.txt")))!;
 }

@@ -5,6 +5,9 @@ public sealed class SingleServerChainTests(LabFixture fixture) : SingleServerReb
 {
     private const string Standby = "/var/tmp/standby";
 
+    // Its numbers do not fit into an int.
+    private const string Garble = @"tr '\0' '\356' </dev/zero | dd bs=8192 count=1 iflag=fullblock";
+
     private string Data => Lab.HostPaths.PostgresData;
 
     private string Bin => Lab.HostPaths.PostgresPrograms;
@@ -116,8 +119,8 @@ public sealed class SingleServerChainTests(LabFixture fixture) : SingleServerReb
     {
         const string Recovery = "Restore-PgPointInTime -Latest";
         var set = Run("Get-PgBackRestBackup -Latest").As<PgBackRestBackup>()[0].Label;
-        var files = $"/mnt/backup/pgbackrest/backup/*/{set}/pg_data";
-        await ShellAsync($"chmod 0 {files}");
+        var files = $"find /mnt/backup/pgbackrest/backup/*/{set}/ -mindepth 2 -type f";
+        await ShellAsync($"{files} -exec chmod 0 {{}} +");
 
         Refuse(Recovery, "StepFailed");
         var start = await Lab.ExecAsync(Host, "sh", "-c", "runuser -u postgres -- pg_ctlcluster 17 main start");
@@ -127,7 +130,7 @@ public sealed class SingleServerChainTests(LabFixture fixture) : SingleServerReb
         await ArchiveWalAsync();
 
         Refuse(Recovery, "StepFailed");
-        await ShellAsync($"chmod 750 {files}");
+        await ShellAsync($"{files} -exec chmod 640 {{}} +");
         Run("Get-DrRun | Where-Object Status -eq Failed | Resume-DrRun");
         await RequireServiceAsync();
     }
@@ -160,7 +163,7 @@ public sealed class SingleServerChainTests(LabFixture fixture) : SingleServerReb
         Assert.True(await Rows.GrowsAsync(TimeSpan.FromMinutes(1)));
         await QueryAsync("SELECT pg_switch_wal()");
         Assert.True(await Rows.GrowsAsync(TimeSpan.FromMinutes(1)));
-        await ShellAsync($"rm {Data}/global/pg_control; systemctl kill --signal=KILL {Unit}");
+        await ShellAsync($"systemctl kill --signal=KILL {Unit}; {Garble} of={Data}/global/pg_control");
 
         var advice = "";
         await Wait.UntilAsync(
@@ -168,8 +171,9 @@ public sealed class SingleServerChainTests(LabFixture fixture) : SingleServerReb
             TimeSpan.FromMinutes(1),
             () => (advice = Run("Get-DrScenario").As<DrScenario>()[0].Next!).StartsWith("Restore-Pg") ? null : advice,
             default);
-        Run($"{advice} {options}");
+        var run = Run($"{advice} {options}").As<DrRun>()[0];
 
+        Assert.DoesNotContain(run.ToDo, task => task.Contains("Restore-ZabbixHistory", StringComparison.Ordinal));
         await RequireServiceAsync();
         await RequireNoRecoverySettingAsync();
     }

@@ -19,9 +19,9 @@ public sealed partial class IdPageTests
     [Fact]
     public void The_page_has_exactly_the_errors_that_the_code_raises()
     {
-        // The compiler passes the name of the calling method as the last argument of these two.
+        // The compiler passes the name of the calling method as the last argument of these methods.
         var raised = Staged.Engine.Literals.Concat(Staged.Cmdlets.Literals)
-            .Where(literal => literal.TakenBy is { ReturnType.Name: "DrException", Name: "Of" or "Refused" })
+            .Where(one => one.TakenBy is { ReturnType.Name: "DrException", Name: "Of" or "Refused" or "Saying" })
             .Select(literal => literal.Text).ToList();
         var listed = Ids("errors.md");
 

@@ -19,9 +19,12 @@ internal abstract class StateCheck : Check<ValueTuple>
         const string Remedy = "Get-DrScenario tells what has happened.";
         var unread = state.Servers.Where(server => server.IsWriter is null)
             .Select(server => server.Facts.Unknown).FirstOrDefault();
+        var finding = state.Writers.Count == 0
+            ? "no server accepts writes"
+            : $"{state.Writers.Count} servers accept writes";
         return state.Writers.Count == 0 && unread is not null
             ? Verdict.Unknown(unread, expected)
-            : Verdict.Fail(null, expected, "none", $"{state.Writers.Count} servers accept writes", Remedy);
+            : Verdict.Fail(null, expected, "none", finding, Remedy);
     }
 
     /// <summary>The standbys whose hosts answer. <see cref="Unexamined.Hosts"/> reports the others.</summary>

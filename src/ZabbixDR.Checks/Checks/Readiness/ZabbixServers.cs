@@ -9,7 +9,7 @@ internal sealed class ZabbixServers : StateCheck
 
     public override string Id => "zabbix.servers";
 
-    public override string Title => "One Zabbix server is active, and another one is a standby";
+    public override string Title => "One Zabbix server is active, and with HA another one is a standby";
 
     public override string Tries => "Reads from Zabbix's database when each Zabbix server last wrote its heartbeat.";
 

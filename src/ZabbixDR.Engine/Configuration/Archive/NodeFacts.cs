@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Configuration.Addresses;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
@@ -31,6 +32,7 @@ internal sealed record NodeFacts(
     public HostAddresses? Addresses { get; init; }
 
     /// <summary>Its machine-id(5), which tells a surviving host from a new one. Null in older archives.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MachineId { get; init; }
 
     /// <summary>Reads the facts. Any user may know them.</summary>

@@ -64,8 +64,7 @@ internal sealed record ServerProgress
         IReadOnlyList<string> controlData, IEnumerable<string> files, IEnumerable<WalSegment> archived)
     {
         var redo = controlData.FirstOrDefault(line => line.StartsWith(RedoFile, StringComparison.Ordinal));
-        if (controlData.Any(line => line.Contains(" CRC ", StringComparison.Ordinal))
-            || ControlFile.Parse(controlData) is not { SegmentSize: > 0 and var size } control
+        if (ControlFile.Parse(controlData) is not { SegmentSize: > 0 and var size } control
             || WalSegment.Parse(redo?[RedoFile.Length..].Trim(), size) is not { } needed)
         {
             return null;

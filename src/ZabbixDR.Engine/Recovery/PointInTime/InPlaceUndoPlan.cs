@@ -34,6 +34,7 @@ internal static class InPlaceUndoPlan
         return PlanDraft.Undoing(undone.Plan, steps) with
         {
             Loses = leader.Loses,
+            ToDo = PointInTimeUndoPlan.ToDo(undone),
             Observed = [new($"{target.Name} old data", isOverwritten ? $"overwritten; {leader.Name} has it" : place)],
         };
     }

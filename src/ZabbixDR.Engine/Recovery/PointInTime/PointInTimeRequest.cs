@@ -84,7 +84,9 @@ public sealed record PointInTimeRequest(
 
     internal override IEnumerable<string> ToDo(DrPlan plan)
     {
-        if (!KeepHistory && !InPlace)
+        // The WAL of the old data has been replayed to its end, so the kept data has no further values.
+        var isComplete = Timeline is null && plan.First<VerifyLastCommit>() is VerifyLastCommit { MayMiss: false };
+        if (!KeepHistory && !InPlace && !isComplete)
         {
             yield return "The history and trends since the target are only in the kept data. To carry them over: "
                 + $"Get-PgKeptData | Where-Object Run -eq {plan.Id} | Restore-ZabbixHistory";

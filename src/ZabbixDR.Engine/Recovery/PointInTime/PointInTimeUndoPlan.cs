@@ -78,6 +78,7 @@ internal static class PointInTimeUndoPlan
                 ? leader.Loses
                 : $"{leader.Loses ?? "the recovered copy"}. The old data does not start if the archive has a newer "
                     + $"timeline, and that could not be checked: {facts.Unread}",
+            ToDo = ToDo(undone),
             Observed =
             [
                 new("run", $"{history.Id}, {history.Status}, {progress}"),
@@ -139,6 +140,11 @@ internal static class PointInTimeUndoPlan
         var zabbix = fences.Where(fence => !IsPatroni(undone, fence)).ToList();
         var patronis = fences.Except(zabbix).OrderBy(fence => fence.Node != primary).ToList();
         var replicas = patronis.Where(fence => fence.Node != primary);
+        if (WasDown(undone))
+        {
+            return fences.Select(LeaveStopped);
+        }
+
         var isPrimaryLost = undone.Dropped.Contains(new InterruptedRecovery(undone).OldPrimary);
         var waits = patronis.Count > 0 || (isPrimaryLost && zabbix.Count > 0);
 
@@ -155,9 +161,22 @@ internal static class PointInTimeUndoPlan
         ];
         return steps.OfType<DrPlanStep>();
 
+        LiftFence LeaveStopped(FenceUnit fence) => LiftFence.Plan(deployment.Nodes.Get(fence.Node!), fence.Unit) with
+        {
+            Why = "PostgreSQL was down before the run.",
+        };
+
         UnfenceUnit Unfence(FenceUnit fence) =>
             UnfenceUnit.Plan(deployment.Nodes.Get(fence.Node!), fence.Unit, "Its data is that from before the run.");
     }
+
+    internal static string[] ToDo(RunHistory undone) => WasDown(undone)
+        ? ["PostgreSQL was down before the run, so it and Zabbix stay stopped. Get-DrScenario gives the next command."]
+        : [];
+
+    // A single server that was down may have damaged data. A wait for it would keep the lock and the fences.
+    private static bool WasDown(RunHistory undone) =>
+        new InterruptedRecovery(undone).OldPrimary is null && undone.Plan.First<WaitForServer>() is not null;
 
     private static async Task<DcsKeys?> ReadKeysAsync(DeploymentSession deployment, CancellationToken cancellation) =>
         (await ReadDeployment.PartsAsync(deployment, StateParts.Etcd, deployment.Limits().Usual, cancellation)

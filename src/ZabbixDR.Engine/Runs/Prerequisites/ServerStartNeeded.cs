@@ -45,5 +45,6 @@ internal sealed record ServerStartNeeded(string Node) : Prerequisite(Node)
         Node,
         "Checking that PostgreSQL can start",
         finding,
-        "Correct this, and run the command again. Nothing was changed.");
+        "Nothing was changed. Correct this, and run the command again. Compare-DrConfiguration shows how the files "
+            + "differ from the configuration archive.");
 }

@@ -21,6 +21,19 @@ if [ "$(setting ssl)" = on ]; then
         case $file in /*) [ -r "$file" ] || refuse "ssl is on, but $file cannot be read" ;; esac
     done
 fi
+# Only a running server can check pg_hba.conf. An empty or garbled file is found without one.
+hba=$(setting hba_file)
+if [ -e "$hba" ] || [ "${hba%/*}" != "$data" ]; then
+    [ -r "$hba" ] || refuse "$hba cannot be read"
+    said=$(tr '\000' '?' <"$hba" | LC_ALL=C awk -v file="$hba" '
+        !joined && !/^[ \t\r]*(#|$)/ {
+            if ($1 !~ /^"?(local|host|include)/) { print "line " NR " of " file " is not a valid entry"; exit }
+            entries++
+        }
+        { joined = /\\\r?$/; last = NR }
+        END { if (!entries && last == NR) print file " contains no entries" }')
+    [ -z "$said" ] || refuse "$said"
+fi
 # A line with ZabbixDR's name is the fence of a run, which that run removes.
 mode=$(sed -n '/ of ZabbixDR/d; s/^[[:blank:]]*\([a-z][a-z]*\).*/\1/p' "$config/start.conf" 2>/dev/null | head -n 1)
 [ "$mode" != disabled ] || refuse "$config/start.conf says disabled"

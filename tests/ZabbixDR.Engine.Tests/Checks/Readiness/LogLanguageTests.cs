@@ -13,5 +13,6 @@ public sealed class LogLanguageTests
     [InlineData("de_DE.UTF-8", false, CheckStatus.Warn)]
     public void Another_language_is_a_warning(string locale, bool isTranslated, CheckStatus expected) => Assert.Equal(
         expected,
-        new LogLanguage(LayoutAdvice.Cluster).Evaluate(new("a", "A", "local", null, []), (locale, isTranslated), new()).Status);
+        new LogLanguage(LayoutAdvice.Cluster)
+            .Evaluate(new("a", "A", "local", null, []), (locale, isTranslated), new()).Status);
 }

@@ -161,6 +161,23 @@ public sealed class SingleServerScriptTests : IDisposable
         Assert.StartsWith("standby ", await RunAsync("read-instance.sh", $"{_root}/socket", Old, Old, "any.service"));
     }
 
+    [Theory]
+    [InlineData("# comment\r\n\nlocal all \\\n  all peer\n\"hostssl\" all all ::1/128 md5\ninclude_dir hba.d", "")]
+    [InlineData("", "FILE contains no entries")]
+    [InlineData("# local all all peer\n", "FILE contains no entries")]
+    [InlineData("\0\0\0\0", "line 1 of FILE is not a valid entry")]
+    [InlineData("local all all peer\nlocl all all peer\n", "line 2 of FILE is not a valid entry")]
+    public async Task A_damaged_pg_hba_is_found_while_the_server_is_down(string text, string finding)
+    {
+        Write(Old, text, "pg_hba.conf", "postgresql.conf");
+        Write(_root, $"#!/bin/sh\n[ \"$4\" != hba_file ] || echo '{Old}/pg_hba.conf'", "postgres");
+        File.SetUnixFileMode($"{_root}/postgres", UnixFileMode.UserRead | UnixFileMode.UserExecute);
+
+        var printed = await RunAsync("check-start.sh", _root, Old, Old, "false");
+
+        Assert.Equal(finding, printed.Replace($"{Old}/pg_hba.conf", "FILE"));
+    }
+
     private async Task<string> SaveWalAsync(string push) =>
         Short((await RunAsync("save-wal.sh", Old, $"{Old}/pg_wal", New, _root, push)).Replace('\n', ','));
 
@@ -196,6 +213,6 @@ public sealed class SingleServerScriptTests : IDisposable
     {
         await using var node = LocalNode.Here();
         var command = new ChangingCommand("sh", ["-c", NodeScript.Read(script), "sh", .. arguments]);
-        return (await node.RunAsync(command, default)).Output.Trim();
+        return (await node.RunAsync(command with { AcceptedExitCodes = [0, 3] }, default)).Output.Trim();
     }
 }

@@ -45,6 +45,23 @@ public class SingleServerSimulationTests : PlanSimulation
         Assert.InRange(back, 2, Seeds);
     }
 
+    [Fact]
+    public async Task The_rollback_does_not_wait_for_a_server_that_was_down_before_the_run()
+    {
+        var world = Create(seed: 1);
+        var recovery = SimulatedPlans.Recovery(world, Run, Request with { Node = "pg-a", InPlace = false });
+        var (runs, (points, _)) = (new SimulatedRuns(world), await RunUninterruptedAsync());
+        await runs.LiveAsync(recovery, points / 2);
+
+        var undo = await runs.PlanUndoAsync(recovery);
+
+        Assert.DoesNotContain(undo!.Steps, step => step is WaitForServer);
+        var run = await runs.LiveAndDieAsync(undo, points / 2);
+        Assert.Empty(world.Violations);
+        Assert.Equal(DrRunStatus.Succeeded, run.Status);
+        Assert.DoesNotContain(world.Nodes.SelectMany(node => node.Units.Values), unit => unit.IsFenced);
+    }
+
     private protected override SimulatedDeployment Create(int seed) =>
         new(seed, topology: SimulatedTopology.SingleServer)
         {

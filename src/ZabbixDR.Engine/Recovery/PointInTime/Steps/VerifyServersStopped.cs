@@ -73,7 +73,7 @@ internal sealed record VerifyServersStopped : RunStep
                 AcceptedExitCodes = [0, 1],
             };
             var said = await RunNodes.Observe(one.Key).RunAsync(look, cancellation).ConfigureAwait(false);
-            return (one.Key, ControlFile.Parse(said.Lines)?.End.Timeline ?? 0);
+            return (one.Key, ControlFile.Parse(said)?.End.Timeline ?? 0);
         }
     }
 

@@ -229,7 +229,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
             User = "root",
             AcceptedExitCodes = [0, 1],
         };
-        var control = ControlFile.Parse((await Seen.RunAsync(command, cancellation).ConfigureAwait(false)).Lines);
+        var control = ControlFile.Parse(await Seen.RunAsync(command, cancellation).ConfigureAwait(false));
         return control?.WroteAfter(InfoReader.TimelineOf(log.LastSegment), end) == true
             ? $"the primary had written up to {control.Checkpoint}, and the archive ends at {end}"
             : null;

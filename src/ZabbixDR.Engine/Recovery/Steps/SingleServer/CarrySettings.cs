@@ -91,8 +91,9 @@ internal sealed record CarrySettings : NodeStep
         {
             messages?.Report(new OperationMessage(
                 IsWarning: true,
-                $"{string.Join(", ", unread)} of the old data could not be read, and is as old as the backup now. "
-                    + "Repeat the changes of settings that were made since then."));
+                "These files could not be read in the old data, so they come from the backup: "
+                    + $"{string.Join(", ", unread)}. After the recovery, Compare-DrConfiguration shows whether the "
+                    + "configuration archive has newer ones, and Restore-DrConfiguration restores them."));
         }
     }
 

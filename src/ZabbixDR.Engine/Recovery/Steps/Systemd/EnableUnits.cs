@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Systemd;
 
@@ -42,9 +43,15 @@ internal sealed record EnableUnits : NodeStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
+        var units = await WithoutGeneratedAsync(cancellation).ConfigureAwait(false);
+        if (units.Count == 0)
+        {
+            return;
+        }
+
         try
         {
-            await Changed.RunAsync(Enable(Units) with { TimeLimit = TimeLimit }, cancellation).ConfigureAwait(false);
+            await Changed.RunAsync(Enable(units) with { TimeLimit = TimeLimit }, cancellation).ConfigureAwait(false);
         }
         catch (DrException failure) when (failure.Kind == DrErrorKind.Remote)
         {
@@ -53,6 +60,18 @@ internal sealed record EnableUnits : NodeStep
                 throw;
             }
         }
+    }
+
+    // Debian enables an instance at each boot, as start.conf says. A permanent link would override that file.
+    private async Task<IReadOnlyList<string>> WithoutGeneratedAsync(CancellationToken cancellation)
+    {
+        if (Units.FirstOrDefault(unit => DebianCluster.OfUnit(unit) is not null) is not { } instance)
+        {
+            return Units;
+        }
+
+        var shown = await UnitProperties.ReadAsync(Seen, instance, "UnitFileState", cancellation).ConfigureAwait(false);
+        return shown["UnitFileState"] == "enabled-runtime" ? [.. Units.Except([instance])] : Units;
     }
 
     private static ChangingCommand Enable(IReadOnlyList<string> units) =>
