@@ -36,7 +36,7 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
         { PastReturn: { } begun } => RunRefusals.NothingToGoBackTo(history, begun),
         { Plan.Request: not UndoableRequest } => RunRefusals.UndoUnknown(history),
         _ when Overtaking is { AllowsUndo: false } overtaking => RunRefusals.RunOvertaken(Id, overtaking),
-        _ => null,
+        _ => (history.Plan.Request as UndoableRequest)?.NoUndo(history),
     };
 
     public bool HasEnded => history.HasSucceeded || history.Status is DrRunStatus.Abandoned or DrRunStatus.Undone;

@@ -105,7 +105,7 @@ internal static class RunRefusals
         DrErrorKind.Precondition,
         begun.Node,
         $"Planning the undo of run {undone.Plan.Id}",
-        $"it is past the point of no return ({begun.What}): later writes are in the new cluster only",
+        $"it is past the point of no return ({begun.What}): later writes are only in the new data",
         Finish(undone) + ((undone.Plan.Request as UndoableRequest)?.InsteadOfUndo(undone) ?? ByHand));
 
     private static string Finish(RunHistory run) => run.HasSucceeded ? "" : "Get-DrScenario tells how to go on. ";

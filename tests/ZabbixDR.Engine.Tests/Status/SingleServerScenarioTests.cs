@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Evidence.Objectives;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.SingleServer;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Status;
 using ZabbixDR.Engine.Tests.Observation;
 using static ZabbixDR.Engine.Tests.Observation.SampleServer;
@@ -25,10 +26,15 @@ public sealed class SingleServerScenarioTests
         {
             Leftovers = new() { Servers = [new(Host, null, default)] },
         }),
+        ["restored by hand"] = () => Measured(SampleWal.Server(Host, 100, 200) with { HasBackupLabel = true }, 150),
+        ["old disk image"] = () => Measured(SampleWal.Server(Host, 100, 200), archived: 900),
+        ["timeline not archived"] = () => Measured(SampleWal.Server(Host, 100, 200, fork: 50), archived: 900),
         ["other version"] = () => Stopped("failed", Incompatible),
         ["no data"] = () => Stopped().WithUnit(unit => unit with { HasData = false }),
         ["no settings"] = () => Stopped().WithUnit(unit => unit with { IsConfigured = false }),
-        ["empty host"] = () => WithoutBackups(Stopped().WithUnit(unit => unit with { HasData = false })),
+        ["no data and no repository"] = () => WithoutBackups(s_states!["no data"]()),
+        ["empty host"] = () =>
+            WithoutBackups(Stopped().WithUnit(unit => unit with { HasData = false, IsConfigured = false })),
         ["new host"] = () => WithoutBackups(WithoutDatabase()),
         ["dropped"] = WithoutDatabase,
         ["full"] = () => Stopped("failed").WithWalDisk(Host, free: 0),
@@ -49,9 +55,13 @@ public sealed class SingleServerScenarioTests
     [InlineData("wrong setting", "does not run", Start)]
     [InlineData("damaged", "its data is damaged", Recover)]
     [InlineData("garbled", "its data is damaged", Recover)]
+    [InlineData("restored by hand", "its data is not the newest", Recover)]
+    [InlineData("old disk image", "its data is not the newest", Recover)]
+    [InlineData("timeline not archived", "does not run", Start)]
     [InlineData("other version", "does not run", Start)]
     [InlineData("no data", "is gone", Recover)]
     [InlineData("no settings", "postgresql.conf is missing", "Restore-DrConfiguration -Node db")]
+    [InlineData("no data and no repository", "is gone", Recover)]
     [InlineData("empty host", "is gone", "Restore-DrCluster")]
     [InlineData("new host", "has no database zabbix", "Restore-DrCluster")]
     [InlineData("dropped", "The database zabbix on db is gone", "Get-PgRecoveryWindow")]
@@ -133,4 +143,9 @@ public sealed class SingleServerScenarioTests
             DrErrorKind.NotFound, Host, "Opening", "it does not exist", "", id: PostgresErrors.DatabaseMissingId);
         return Running.WithServer(Host, server => server with { HaNodes = new(null, missing) });
     }
+
+    private static DeploymentState Measured(ServerData server, long archived) => new(Stopped().Readings with
+    {
+        Leftovers = new() { Servers = [server], Archive = new(WalEnd.At(2, new(archived))) },
+    });
 }

@@ -24,7 +24,7 @@ public sealed class SingleServerChainTests(LabFixture fixture) : SingleServerReb
 
     [Fact]
     [Trait("Category", "Campaign")]
-    [Trait(TestMethod.MinutesTrait, "9")]
+    [Trait(TestMethod.MinutesTrait, "10")]
     public async Task Each_recovery_runs_unaided_and_every_confirmed_row_is_accounted_for()
     {
         await ProtectAsync();
@@ -38,6 +38,8 @@ public sealed class SingleServerChainTests(LabFixture fixture) : SingleServerReb
         await RecoverBesideStandbyAsync();
         await RecoverDamagedDataAsync("");
         await RecoverDamagedDataAsync("-InPlace");
+        await RecoverUnarchivedTimelineAsync();
+        await RebuildOnDamagedHostAsync();
         await RebuildOnNewHostAsync();
     }
 
@@ -164,6 +166,7 @@ public sealed class SingleServerChainTests(LabFixture fixture) : SingleServerReb
         await QueryAsync("SELECT pg_switch_wal()");
         Assert.True(await Rows.GrowsAsync(TimeSpan.FromMinutes(1)));
         await ShellAsync($"systemctl kill --signal=KILL {Unit}; {Garble} of={Data}/global/pg_control");
+        await Lab.ExecAsync(Host, "systemctl", "restart", Unit);
 
         var advice = "";
         await Wait.UntilAsync(
@@ -176,5 +179,32 @@ public sealed class SingleServerChainTests(LabFixture fixture) : SingleServerReb
         Assert.DoesNotContain(run.ToDo, task => task.Contains("Restore-ZabbixHistory", StringComparison.Ordinal));
         await RequireServiceAsync();
         await RequireNoRecoverySettingAsync();
+    }
+
+    // A recovery has begun a timeline, and archiving has not worked since.
+    private async Task RecoverUnarchivedTimelineAsync()
+    {
+        await QueryAsync("ALTER SYSTEM SET archive_command = 'false'");
+        Refuse("Restore-PgPointInTime -Latest", "StepFailed");
+        Run("Get-DrRun | Where-Object Status -eq Failed | Resume-DrRun -SkipBackup");
+        await RequireServiceAsync();
+        await ShellAsync($"systemctl kill --signal=KILL {Unit}; rm {Data}/global/pg_control");
+        await ShellAsync($"sed -i 's/false/pgbackrest --stanza=zabbix archive-push %p/' {Data}/*.auto.conf");
+
+        Refuse("Restore-PgPointInTime -Latest", "StepFailed", "was not archived before this run");
+        Run(Run("Get-DrScenario").As<DrScenario>()[0].Next!);
+
+        await RequireServiceAsync();
+    }
+
+    private async Task RebuildOnDamagedHostAsync()
+    {
+        Run("Backup-DrConfiguration");
+        Assert.True(await Rows.GrowsAsync(TimeSpan.FromMinutes(1)));
+        await ShellAsync($"systemctl kill --signal=KILL {Unit}; rm {Data}/global/pg_control");
+
+        Run("Restore-DrCluster");
+
+        await RequireServiceAsync();
     }
 }

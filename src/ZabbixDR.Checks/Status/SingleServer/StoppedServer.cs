@@ -45,6 +45,7 @@ internal static class StoppedServer
                     + $"directory must say {state.Topology.Postgres!.Version}.",
             }),
             _ when server.Postgres.IsStarting => Starting(now, service, scenario),
+            _ when WhyOutdated(state) is { } why => Outdated(now, service, scenario with { Cause = why }),
             _ => Start(now, service, scenario),
         };
     }
@@ -74,6 +75,28 @@ internal static class StoppedServer
     private static bool HasGarbledControlFile(DeploymentState state, ServiceReading service) =>
         state.Leftovers.Servers is [{ Control: (null, null) }]
         && service.Error.Value?.Line.Contains("files are incompatible", StringComparison.Ordinal) is true;
+
+    // An archive that ends on an earlier timeline only lacks the newest WAL.
+    private static string? WhyOutdated(DeploymentState state) => state.Leftovers switch
+    {
+        { Servers: [{ IsRestored: true }] } => "its data is a restored backup that has not finished its recovery",
+        { Servers: [{ Wal: { } own }], Archive.Value: { } end } when end.Timeline >= own.Timeline && !own.Covers(end) =>
+            $"its WAL ends at {own}, but the archive has WAL up to {end}",
+        _ => null,
+    };
+
+    // Somebody has replaced the data. The commits that were not archived are then not in this pg_wal.
+    private static ScenarioDraft Outdated(Situation now, ServiceReading service, ScenarioDraft scenario) =>
+        scenario with
+        {
+            Title = $"{scenario.Title}, and its data is not the newest",
+            Loses = LostHost.LossAfterArchive(now.State),
+            Decision = "If the previous data directory still exists, put it back first: its pg_wal may have commits "
+                + "that are not archived.",
+            Next = s_recover,
+            Note = "If you have restored this data on purpose, start it instead: "
+                + NextCommand.Systemctl(now.State, now.State.Servers[0].Name, service.Unit, "start"),
+        };
 
     // Debian's unit ignores a failed start. So the cause is only in the server's log, and the advice asks again.
     private static ScenarioDraft Start(Situation now, ServiceReading service, ScenarioDraft scenario)
@@ -131,6 +154,14 @@ internal static class StoppedServer
         var isSetUp = now.State.Backups.Value?.Backups.Count > 0
             && (service.IsConfigured is true || paths?.PostgresConfigDirectory == paths?.PostgresDataDirectory);
         scenario = scenario with { Title = title, Cause = $"{paths?.PostgresDataDirectory} has no global/pg_control" };
+        if (service.IsConfigured is true
+            && DescribeStatus.BackupFailure(now.State) is { Kind: not DrErrorKind.NotFound } unread)
+        {
+            var cause = Causes.Join(scenario.Cause, unread.Finding);
+            var decision = $"{Mount} Otherwise make the repository readable first.";
+            return Recover(now, scenario with { Cause = cause, Decision = decision });
+        }
+
         return isSetUp
             ? Recover(now, scenario with { Decision = Mount })
             : LostHost.Rebuild(now, title) with

@@ -60,8 +60,10 @@ internal sealed class SingleServerRebuild : RebuildLayout
         var control = await ControlFile
             .ReadAsync(old.Node, old.BinDirectory, old.DataDirectory, deployment.Topology.Postgres!.User, stop)
             .ConfigureAwait(false);
-        var isOwn = control is { IsOfPrimary: true } && control.Timeline == facts.Path.Timeline
-            && control.SystemIdentifier == facts.Path.Set.SystemIdentifier;
+
+        // The control file may be the very damage. pgBackRest and PostgreSQL both refuse the WAL of another database.
+        var isOwn = control is null || (control.IsOfPrimary && control.Timeline == facts.Path.Timeline
+            && control.SystemIdentifier == facts.Path.Set.SystemIdentifier);
         return !isOwn ? facts : facts with
         {
             HasOwnWal = true,

@@ -128,6 +128,13 @@ public sealed record PointInTimeRequest(
     internal override bool IsUndoneAfter(DrException failure) =>
         failure.Id is nameof(PointInTimeErrors.CopyTooLarge) or nameof(SchemaMismatch.ZabbixSchemaDiffers);
 
+    // A single server has no standby with the old data.
+    internal override DrException? NoUndo(RunHistory history) =>
+        InPlace && history.Plan.First<WaitForServer>() is not null
+        && history.HasBegun(history.Plan.Step<RestoreBackupSet>())
+            ? InPlaceUndoPlan.OldDataOverwritten(history)
+            : null;
+
     internal override string InsteadOfUndo(RunHistory history) =>
         new PointInTimeFigures(this, history).OldTimeline is { } left
             ? $"To get the data from before the recovery back: Restore-PgPointInTime -Latest -TargetTimeline {left}"
@@ -137,6 +144,13 @@ public sealed record PointInTimeRequest(
     internal override async Task<(DrException Failure, NewAttempt? Instead)> ExplainAsync(
         DeploymentSession deployment, DrPlan plan, DrException failure, CancellationToken cancellation)
     {
+        if (failure.Id == VerifyLastCommit.NewerTimelineId
+            && await plan.Step<VerifyLastCommit>().ReadAsync(deployment, cancellation).ConfigureAwait(false) is { } own)
+        {
+            var newer = this with { Timeline = own.Timeline };
+            return (failure, new(newer.Command(), Loses: null, UndoesFirst: false) { IsOnlyWay = true });
+        }
+
         if (failure.Id == VerifyLastCommit.MissedId)
         {
             var shorter = this with { Timeline = plan.Step<VerifyTargetReachable>().Timeline, StopAtWalGap = true };

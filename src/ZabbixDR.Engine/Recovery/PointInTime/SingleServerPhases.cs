@@ -69,6 +69,7 @@ internal sealed class SingleServerPhases(DeploymentSession deployment, PointInTi
             ? VerifyLastCommit.Plan(Target, Copy, Saved) with
             {
                 Timeline = Request.Timeline,
+                Followed = Recovery.Path.Timeline,
                 MayMiss = Request.StopAtWalGap,
             }
             : null,

@@ -20,6 +20,9 @@ public abstract record UndoableRequest : RecoveryRequest
         string run,
         CancellationToken cancellation);
 
+    /// <summary>Why the journal alone rules out an undo before the point of no return; null if it does not.</summary>
+    internal virtual DrException? NoUndo(RunHistory history) => null;
+
     /// <summary>What the user can do instead of an undo, once that is impossible; null for nothing special.</summary>
     internal virtual string? InsteadOfUndo(RunHistory history) => null;
 

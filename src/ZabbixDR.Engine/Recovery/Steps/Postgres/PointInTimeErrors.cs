@@ -16,8 +16,8 @@ internal static class PointInTimeErrors
         $"Checking {server.DataDirectory}",
         why,
         "The recovery keeps the current data by renaming its directory. Here that is impossible, or would leave the "
-            + $"data incomplete. Recover on another node with -Node, or over the current data with -InPlace. "
-            + NothingChanged);
+            + "data incomplete. Recover over the current data with -InPlace, or on another server, if there is one, "
+            + $"with -Node. {NothingChanged}");
 
     /// <error>A link in the data directory's path points to a folder of another user.</error>
     public static DrException DataDirectoryForeign(INode node, string data, string folder, string user) =>
@@ -35,8 +35,8 @@ internal static class PointInTimeErrors
         $"Checking the free space beside {server.DataDirectory}",
         $"the restored data needs {ByteSize.ToText(needed)} beside what is there now, "
             + $"and {ByteSize.ToText(free)} is free",
-        "Free some space there, recover on a node that has enough with -Node, "
-            + $"or recover over the current data with -InPlace. {NothingChanged}");
+        "Free some space there, or recover over the current data with -InPlace. If another server has enough space, "
+            + $"you can name it with -Node. {NothingChanged}");
 
     /// <error>The recovered database needs a library that is not installed, such as an older TimescaleDB.</error>
     public static DrException ExtensionLibraryMissing(string? node, string what, DrException failure) =>
@@ -73,8 +73,8 @@ internal static class PointInTimeErrors
         what,
         $"it was stopped, and its files removed: less than {ByteSize.ToText(leaves.Bytes)} was free in "
             + $"{leaves.Folder}, which the running service needs",
-        "The service runs as before. Free some space there, recover on a node that has enough with -Node, "
-            + "or recover over the current data with -InPlace.");
+        "The service runs as before. Free some space there, or recover over the current data with -InPlace. "
+            + "If another server has enough space, you can name it with -Node.");
 
     /// <error>A server does not answer, and -Fenced does not name it.</error>
     public static DrException ServerNotFenced(DrException silent) => DrException.Of(

@@ -46,6 +46,13 @@ internal sealed record SaveWal : CarryWal
         var wal = await FindWalAsync(cancellation).ConfigureAwait(false);
         var files = await RunAsync("save-wal.sh", [Data, wal, Saved, Bin], messages, cancellation)
             .ConfigureAwait(false);
+        if (wal != $"{Data}/pg_wal")
+        {
+            var text = $"{Data}/pg_wal was a link to {wal}. Check it after the recovery: only -InPlace restores that "
+                + "link. Otherwise the WAL is written to the disk of the data.";
+            messages?.Report(new OperationMessage(IsWarning: true, text));
+        }
+
         if (files["unread"].FirstOrDefault() is { } unread)
         {
             var text = $"{wal}/{unread} is damaged or cannot be read. No recovery can get past it.";

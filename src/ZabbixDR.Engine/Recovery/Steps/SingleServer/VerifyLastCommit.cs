@@ -1,3 +1,5 @@
+using System.Globalization;
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -12,6 +14,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.SingleServer;
 internal sealed record VerifyLastCommit : StandaloneServerStep
 {
     public const string MissedId = nameof(LastCommitMissed);
+    public const string NewerTimelineId = nameof(LastCommitOnNewerTimeline);
 
     private StepState _look = StepState.NotDone("the end of the recovery was not compared yet");
 
@@ -19,6 +22,9 @@ internal sealed record VerifyLastCommit : StandaloneServerStep
 
     /// <summary>The timeline that the user has named; null for that of the old data.</summary>
     public int? Timeline { get; init; }
+
+    /// <summary>The timeline that the recovery follows; null if the old data is known to be on it.</summary>
+    public int? Followed { get; init; }
 
     /// <summary>Whether the user has agreed to an earlier end.</summary>
     public bool MayMiss { get; init; }
@@ -42,16 +48,21 @@ internal sealed record VerifyLastCommit : StandaloneServerStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        var text = await NodeFiles.ReadTextAsync(Seen, File, cancellation, Server.Settings.User).ConfigureAwait(false);
-        if (text?.Trim().Split(' ') is not [var own, var position] || (Timeline is not null && $"{Timeline}" != own))
+        if (await ReadAsync(Deployment, cancellation).ConfigureAwait(false) is not var (own, last)
+            || (Timeline ?? own) != own)
         {
             _look = StepState.Done("no commit of this timeline could be read in the old WAL");
             return;
         }
 
+        // The plan knows only archived timelines. Positions on another one say nothing about this commit.
+        if (own > Followed)
+        {
+            throw LastCommitOnNewerTimeline(own);
+        }
+
         await EnsureAsync(cancellation).ConfigureAwait(false);
         var (_, log) = await Server.LookAsync(Seen, cancellation).ConfigureAwait(false);
-        var last = PgLsn.Parse(position);
         if (log.RedoneTo >= last)
         {
             _look = StepState.Done($"the last commit, at {last}, is replayed");
@@ -62,6 +73,25 @@ internal sealed record VerifyLastCommit : StandaloneServerStep
         _look = MayMiss ? StepState.Done(finding) : throw LastCommitMissed(finding);
         messages?.Report(new OperationMessage(IsWarning: true, $"Commits are lost: {finding}."));
     }
+
+    /// <summary>The last commit in the old WAL; null if none could be read.</summary>
+    public async Task<(int Timeline, PgLsn At)?> ReadAsync(DeploymentSession deployment, CancellationToken cancellation)
+    {
+        var text = await NodeFiles.ReadTextAsync(deployment.Nodes.Get(Node!), File, cancellation, Server.Settings.User)
+            .ConfigureAwait(false);
+        return text?.Trim().Split(' ') is [var timeline, var position]
+            ? (int.Parse(timeline, CultureInfo.InvariantCulture), PgLsn.Parse(position))
+            : null;
+    }
+
+    /// <error>The old server was on a timeline that was not archived when the recovery was planned.</error>
+    private DrException LastCommitOnNewerTimeline(int timeline) => DrException.Of(
+        DrErrorKind.InvalidData,
+        Node,
+        What,
+        $"the last commit is on timeline {timeline}, but the recovery has followed timeline {Followed}, because "
+            + "the newer one was not archived before this run",
+        "This data is not in use.");
 
     /// <error>A recovery to the latest state has ended before the last commit in the old server's WAL.</error>
     private DrException LastCommitMissed(string finding) => DrException.Of(
