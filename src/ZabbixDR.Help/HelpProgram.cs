@@ -36,7 +36,7 @@ public static class HelpProgram
 
         if (gaps.Count == 0)
         {
-            var checks = CheckReader.Read(Path.Combine(documentation, "ZabbixDR.Checks.dll"), comments);
+            var checks = CheckReader.Read(Path.Combine(documentation, "ZabbixDR.Engine.Assessment.dll"), comments);
             Directory.CreateDirectory(output);
             File.WriteAllText(Path.Combine(output, "checks.md"), ChecksPage.Of(checks), Utf8);
             File.WriteAllText(Path.Combine(output, "errors.md"), ErrorsPage.Of(comments), Utf8);

@@ -32,7 +32,7 @@ public sealed class ModuleInitializer : IModuleAssemblyInitializer
     {
         return name.Name switch
         {
-            "ZabbixDR.Engine" or "ZabbixDR.Checks" => engine.LoadFromAssemblyName(name),
+            "ZabbixDR.Engine" or "ZabbixDR.Engine.Assessment" => engine.LoadFromAssemblyName(name),
             "ZabbixDR.Model" => context.LoadFromAssemblyPath(Path.Combine(folder, "ZabbixDR.Model.dll")),
             _ => null,
         };

@@ -34,7 +34,7 @@ internal sealed partial class InlineScripts
             "*.cs",
             SearchOption.AllDirectories)
         where !file.Contains("/obj/", StringComparison.Ordinal)
-        where file.Split('/').Any(folder => folder is "ZabbixDR.Engine" or "ZabbixDR.Checks")
+        where file.Split('/').Any(folder => folder is "ZabbixDR.Engine" or "ZabbixDR.Engine.Assessment")
         select (Path.GetFileName(file), File.ReadAllText(file)));
 
     /// <summary>The scripts. A fragment is left out if another script has it filled in.</summary>

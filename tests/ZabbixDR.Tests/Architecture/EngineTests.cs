@@ -28,7 +28,7 @@ public sealed class EngineTests
             name => Assert.True(
                 Staged.IsFramework(name)
                     || name is "System.Management.Automation" or "ZabbixDR.Model" or "ZabbixDR.Engine"
-                        or "ZabbixDR.Checks",
+                        or "ZabbixDR.Engine.Assessment",
                 name));
 
     [Fact]

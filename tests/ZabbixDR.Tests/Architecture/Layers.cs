@@ -23,7 +23,7 @@ internal static class Layers
         ["Recovery", "Schedules"],
         ["Setup", "Compatibility"],
 
-        // These are in the project ZabbixDR.Checks.
+        // These are in the project ZabbixDR.Engine.Assessment.
         ["Checks"],
         ["Status", "Monitoring"],
         ["Evidence"],

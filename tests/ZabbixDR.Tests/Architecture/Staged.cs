@@ -20,7 +20,8 @@ internal static class Staged
     public static CompiledCode Loader { get; } = CompiledCode.Read(Path.Combine(Folder, "ZabbixDR.Loader.dll"));
 
     public static CompiledCode Engine { get; } = CompiledCode.Read(
-        Path.Combine(Folder, "deps", "ZabbixDR.Engine.dll"), Path.Combine(Folder, "deps", "ZabbixDR.Checks.dll"));
+        Path.Combine(Folder, "deps", "ZabbixDR.Engine.dll"),
+        Path.Combine(Folder, "deps", "ZabbixDR.Engine.Assessment.dll"));
 
     /// <summary>Every exported cmdlet with its parameters, without its texts.</summary>
     public static IReadOnlyList<CmdletHelp> Exported { get; } = StagedModule.Read(

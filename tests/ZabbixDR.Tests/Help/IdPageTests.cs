@@ -52,7 +52,7 @@ public sealed partial class IdPageTests
     public void Every_check_id_in_the_source_is_on_the_page()
     {
         var listed = Ids("checks.md");
-        string[] engine = [$"{s_root}/src/ZabbixDR.Engine", $"{s_root}/src/ZabbixDR.Checks"];
+        string[] engine = [$"{s_root}/src/ZabbixDR.Engine", $"{s_root}/src/ZabbixDR.Engine.Assessment"];
         var written = engine.SelectMany(project => Directory.GetFiles(project, "*.cs", SearchOption.AllDirectories))
             .Select(File.ReadAllText)
             .Where(code => code.Contains("DrCheck", StringComparison.Ordinal))
