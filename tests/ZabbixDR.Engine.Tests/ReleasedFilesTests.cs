@@ -117,8 +117,8 @@ public sealed class ReleasedFilesTests
 
     // A journal has this status as a fact of a step that is done.
     [Theory]
-    [InlineData("7db38639/journals/ClusterRestore.jsonl")]
-    [InlineData("7db38639/finished/ConfigurationRestore.jsonl")]
+    [InlineData("0.2.0-7db38639/journals/ClusterRestore.jsonl")]
+    [InlineData("0.2.0-7db38639/finished/ConfigurationRestore.jsonl")]
     public void An_incomplete_step_is_still_shown_as_incomplete(string file)
     {
         var run = RunHistory.Merge([(RunHistory.Here, JournalLine.ReadAll(Text(file)))])!.Describe();

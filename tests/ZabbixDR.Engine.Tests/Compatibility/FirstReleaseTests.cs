@@ -15,7 +15,7 @@ using ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 namespace ZabbixDR.Engine.Tests.Compatibility;
 
-/// <summary>The formats that only the first release wrote: see tests/Released/3cbae3c.</summary>
+/// <summary>The formats that only the first release wrote: see tests/Released/0.1.0-3cbae3c.</summary>
 public sealed class FirstReleaseTests
 {
     private const string Archive = "zabbix-config-20261226T090619Z.tar.gz";
@@ -121,7 +121,7 @@ public sealed class FirstReleaseTests
         string In(string file) => Path.Combine(made.Target, file);
     }
 
-    private static string PathOf(string file) => Path.Combine(AppContext.BaseDirectory, "Released", "3cbae3c", file);
+    private static string PathOf(string file) => Path.Combine(AppContext.BaseDirectory, "Released", "0.1.0-3cbae3c", file);
 
     private static SimulatedDeployment WorldWith(string journal)
     {

@@ -39,5 +39,5 @@ public sealed class PlanPrerequisitesTests
         Assert.DoesNotContain(PlanPrerequisites.Of(Plan("SiteRestore")), need => need.Node == "pg-siteB");
 
     private static DrPlan Plan(string name) =>
-        PlanFile.Read(Path.Combine(AppContext.BaseDirectory, "Released", "918f5b42", "plans", $"{name}.json"));
+        PlanFile.Read(Path.Combine(AppContext.BaseDirectory, "Released", "0.1.0-918f5b42", "plans", $"{name}.json"));
 }

@@ -73,7 +73,7 @@ public sealed class RunFiguresTests
     [Fact]
     public void A_frozen_Patroni_is_an_outage_behind_a_load_balancer_until_the_primary_has_a_new_one()
     {
-        var lines = Journal("EtcdFresh", "7db38639");
+        var lines = Journal("EtcdFresh", "0.2.0-7db38639");
         var frozen = lines.Find(line => line.Step == "freeze-pg-siteA")!;
         var back = lines.FindLastIndex(line => line.Step == "patroni-pg-siteA");
         lines[back] = lines[back] with { At = frozen.At.AddSeconds(284) };
@@ -210,7 +210,7 @@ public sealed class RunFiguresTests
         },
     ];
 
-    private static List<JournalLine> Journal(string name, string release = "fe3f6fba") =>
+    private static List<JournalLine> Journal(string name, string release = "0.2.0-fe3f6fba") =>
     [
         .. JournalLine.ReadAll(
             File.ReadAllText(Path.Combine(AppContext.BaseDirectory, $"Released/{release}/finished/{name}.jsonl"))),

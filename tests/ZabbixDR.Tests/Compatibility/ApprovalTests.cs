@@ -29,7 +29,7 @@ public sealed class ApprovalTests : IDisposable
 
     private const string Invoke = "Invoke-DrPlan plan.json -WhatIf";
     private static readonly string s_released =
-        Path.Combine(ModuleSession.RepositoryRoot, "tests", "Released", "3cbae3c", "approval");
+        Path.Combine(ModuleSession.RepositoryRoot, "tests", "Released", "0.1.0-3cbae3c", "approval");
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("zabbixdr-approval-");
 

@@ -8,7 +8,7 @@ public sealed class QuestionTests
     // An empty line above the question, and two lines of choices below it.
     private const int Rows = 24 - 3;
     private static readonly string s_plans =
-        Path.Combine(ModuleSession.RepositoryRoot, "tests/Released/fe3f6fba/plans");
+        Path.Combine(ModuleSession.RepositoryRoot, "tests/Released/0.2.0-fe3f6fba/plans");
 
     private static readonly string[] s_essentials = ["Does:", "Loses:", "Keeps:", "Downtime:", "Rollback:"];
 
