@@ -8,6 +8,7 @@ using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Approval;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;
@@ -148,7 +149,7 @@ public sealed class ReleasedFilesTests
     [ProgramFact("ssh-keygen")]
     public async Task The_signature_of_an_approved_plan_is_still_valid()
     {
-        var saved = SavedPlan.Read(PathOf("1.0.0/approval/EtcdRestore.json"));
+        var saved = AnyPlanFile.Read(PathOf("1.0.0/approval/EtcdRestore.json"));
         var approval = Assert.Single(saved.Approvals);
         var message = PlanApproval.Message(saved.Content, approval.At);
 

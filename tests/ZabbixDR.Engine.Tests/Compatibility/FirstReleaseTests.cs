@@ -33,7 +33,7 @@ public sealed class FirstReleaseTests
         var yaml = new YamlStream();
         yaml.Load(new StringReader(File.ReadAllText(path)));
 
-        var plan = SavedPlan.Read(path).Plan;
+        var plan = AnyPlanFile.Read(path).Plan;
 
         Assert.Equal(request, plan.Request!.GetType().Name);
         Assert.Equal(plan.Inputs, FormerInputs.WithInputs(plan with { Inputs = null }).Inputs);
@@ -121,7 +121,8 @@ public sealed class FirstReleaseTests
         string In(string file) => Path.Combine(made.Target, file);
     }
 
-    private static string PathOf(string file) => Path.Combine(AppContext.BaseDirectory, "Released", "0.1.0-3cbae3c", file);
+    private static string PathOf(string file) =>
+        Path.Combine(AppContext.BaseDirectory, "Released", "0.1.0-3cbae3c", file);
 
     private static SimulatedDeployment WorldWith(string journal)
     {

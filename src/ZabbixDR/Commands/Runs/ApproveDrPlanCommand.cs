@@ -1,5 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Engine.Compatibility;
+using ZabbixDR.Engine.Runs.Approval;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Pipeline;
 using ZabbixDR.Pipeline.Cmdlets;
@@ -47,7 +48,7 @@ public sealed class ApproveDrPlanCommand : DeploymentCmdlet
     /// <inheritdoc/>
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
-        var saved = SavedPlan.Read(FileSystemPath(Path));
+        var saved = AnyPlanFile.Read(FileSystemPath(Path));
         var plan = saved.Plan;
         PlanApprovals.RequireSigners(Deployment.Topology, saved);
         var columns = Terminal.ColumnsOf(Host);

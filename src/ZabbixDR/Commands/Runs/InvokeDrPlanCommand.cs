@@ -1,5 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Engine.Compatibility;
+using ZabbixDR.Engine.Runs.Approval;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
@@ -75,7 +76,7 @@ public sealed class InvokeDrPlanCommand : RunCmdlet
             return Plan;
         }
 
-        var file = SavedPlan.Read(FileSystemPath(Path));
+        var file = AnyPlanFile.Read(FileSystemPath(Path));
         if (await PlanApprovals.RequireAsync(Deployment.Topology, file, cancellation) is { } warning)
         {
             WriteWarning(warning);

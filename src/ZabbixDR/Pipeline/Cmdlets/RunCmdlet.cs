@@ -1,9 +1,9 @@
 using ZabbixDR.Engine;
-using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Recovery;
 using ZabbixDR.Engine.Recovery.PointInTime.Examination;
 using ZabbixDR.Engine.Recovery.PointInTime.History;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Approval;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Pipeline.Output;
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace ZabbixDR.Engine.Compatibility;
+namespace ZabbixDR.Engine.Runs.Approval;
 
 /// <summary>An approval in a plan file: a YAML document after the plan.</summary>
 /// <param name="At">The time, by the clock of the approver.</param>

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 
-namespace ZabbixDR.Engine.Compatibility;
+namespace ZabbixDR.Engine.Runs.Approval;
 
 /// <summary>Makes and verifies SSH signatures (PROTOCOL.sshsig of OpenSSH) with ssh-keygen.</summary>
 internal static class SshKeygen

@@ -1,8 +1,7 @@
 using System.Text.Json;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
 
-namespace ZabbixDR.Engine.Compatibility;
+namespace ZabbixDR.Engine.Runs.Approval;
 
 /// <summary>Adds approvals to plan files, and enforces the section <c>approval</c> of the topology.</summary>
 public static class PlanApprovals
@@ -20,7 +19,7 @@ public static class PlanApprovals
     {
         PlanControl.RequireSameDeployment(topology, saved.Plan);
         var allowed = topology.Approval?.AllowedSigners ?? throw ApprovalNotConfigured(topology);
-        if (!YamlPlan.IsOne(saved.Content))
+        if (saved.IsJson)
         {
             using var document = JsonDocument.Parse(saved.Content);
             RequireSingleKeys(document.RootElement, saved.Path);
