@@ -49,6 +49,7 @@
         'Get-PgRecoveryWindow'
         'Get-PgReplicationStatus'
         'Get-ZabbixHaNode'
+        'Initialize-DrDeployment'
         'Initialize-PgBackRestStanza'
         'Install-DrMonitoring'
         'Install-DrSchedule'

@@ -26,6 +26,17 @@ internal sealed class CopiesInRepository(DeploymentSession deployment, Repositor
             ? [.. settings.Repositories.Select(one => new CopiesInRepository(deployment, one))]
             : [];
 
+    /// <summary>pgBackRest's configuration on a node, with its included files. It is empty if there is none.</summary>
+    public static async Task<ConfigurationText> ReadConfigurationAsync(
+        DeploymentSession deployment, INode node, CancellationToken cancellation)
+    {
+        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
+        var files = new NodePaths(deployment.Topology, platform).PgBackRestConfigFiles;
+        var user = deployment.PgBackRest.UserOn(node.Definition);
+        var sources = await PgBackRestSources.ReadAsync(node, files, user, cancellation).ConfigureAwait(false);
+        return ConfigurationText.Parse(sources.Whole ?? "");
+    }
+
     public async Task<IReadOnlyList<PlacedFile>> ListAsync(CancellationToken cancellation)
     {
         var files = await ReachAsync(cancellation).ConfigureAwait(false);
@@ -96,10 +107,7 @@ internal sealed class CopiesInRepository(DeploymentSession deployment, Repositor
     private async Task<RepositoryFiles> ReachFromAsync(INode node, CancellationToken cancellation)
     {
         var user = deployment.PgBackRest.UserOn(node.Definition);
-        var paths = await PathsOfAsync(node, cancellation).ConfigureAwait(false);
-        var sources = await PgBackRestSources.ReadAsync(node, paths.PgBackRestConfigFiles, user, cancellation)
-            .ConfigureAwait(false);
-        var text = ConfigurationText.Parse(sources.Whole ?? "");
+        var text = await ReadConfigurationAsync(deployment, node, cancellation).ConfigureAwait(false);
 
         // A new host has no configuration until an archive is restored.
         var read = (SecretReference secret, string use) => deployment.Secrets.Read(secret, use, cancellation).Reveal();

@@ -112,6 +112,13 @@ public sealed class DeploymentSession : IAsyncDisposable
         return new DeploymentSession(read.Require(), [.. warnings], access);
     }
 
+    /// <summary>Reads the topology file again, for a new session with the logins of this one.</summary>
+    /// <exception cref="DrException"><c>TopologyUnreadable</c>, <c>TopologyInvalid</c>.</exception>
+    public DeploymentSession Reopen() => Open(Topology.Path, _access);
+
+    /// <summary>A new session with the logins of this one, for a topology that is not in the file yet.</summary>
+    internal DeploymentSession With(DrTopology topology) => new(topology, [], _access);
+
     /// <summary>Makes a session that reaches its nodes and services in another way than over the network.</summary>
     internal static DeploymentSession Of(DrTopology topology, DeploymentReach reach) => new(topology, reach);
 

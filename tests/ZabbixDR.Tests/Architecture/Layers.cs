@@ -25,7 +25,7 @@ internal static class Layers
 
         // These are in the project ZabbixDR.Engine.Assessment.
         ["Checks"],
-        ["Status", "Monitoring"],
+        ["Status", "Monitoring", "Initialization"],
         ["Evidence"],
     ];
 

@@ -51,7 +51,7 @@ public sealed class LayoutTests
             "FencedNodes", "JobPrograms", "JobTrial", "LostPart", "MemberComparison", "MemberDrift", "NextStart",
             "NodeDiagnosis", "NodePaths", "NodeTrials", "PatroniConnections", "PatroniEtcdLogin",
             "PatroniScopeCompleter", "PatroniSettingsOfNode", "PatroniUnit", "PeerEvidence", "PendingRestarts",
-            "PgBackRestEnvironment", "ReadServerRoles", "RestoreLeader", "RunbookValues", "Sections", "ServerFiles",
+            "PgBackRestEnvironment", "ReadServerRoles", "RepositoryChoice", "RestoreLeader", "RunbookValues", "Sections", "ServerFiles",
             "ServerLayouts", "ServerReading", "ServiceCertificates", "SingleServerRules", "SiteMove", "SnapshotFit",
             "TopologyCurrent", "TopologyRules", "TopologyText", "WaitForPatroniLeader", "WriteSudoRules",
         ];

@@ -10,4 +10,8 @@ namespace ZabbixDR.Engine.Backups.Archiving;
 /// <param name="TimeLimit">
 /// The longest wait for one restart or switchover. It grows with the data that a checkpoint has to write.
 /// </param>
-public sealed record ArchivingRequest(bool Restart, bool Switchover, TimeSpan? ArchiveTimeout, TimeSpan TimeLimit);
+public sealed record ArchivingRequest(bool Restart, bool Switchover, TimeSpan? ArchiveTimeout, TimeSpan TimeLimit)
+{
+    /// <summary>Whether the changes are only described, before the stanza exists. They must not be run then.</summary>
+    internal bool IsPreview { get; init; }
+}

@@ -31,9 +31,9 @@ public static class WalArchiving
     internal static async Task RequireReadyAsync(
         DeploymentSession deployment, INode primary, ArchivingRequest request, CancellationToken cancellation)
     {
-        var content = await deployment.PgBackRest.AtMost(request.TimeLimit).ReadAsync(primary, null, cancellation)
-            .ConfigureAwait(false);
-        if (content.Failures is [var failure, ..])
+        var client = deployment.PgBackRest.AtMost(request.TimeLimit);
+        var read = request.IsPreview ? null : await client.ReadAsync(primary, null, cancellation).ConfigureAwait(false);
+        if (read?.Failures is [var failure, ..])
         {
             throw RepositoryUnready(failure);
         }

@@ -36,6 +36,13 @@ internal sealed record RepositoryFiles(INode Node, string? User, int Number, Sto
     public async Task<bool> HasStanzaAsync(string stanza, CancellationToken cancellation) =>
         (await ListAsync($"archive/{stanza}", [], cancellation).ConfigureAwait(false)).Any(IsInfo);
 
+    /// <summary>Whether any database, ours or another one, has a folder for its WAL.</summary>
+    public async Task<bool> HasAnyStanzaAsync(CancellationToken cancellation)
+    {
+        using var listing = await ReadListingAsync("archive", [], cancellation).ConfigureAwait(false);
+        return listing.RootElement.EnumerateObject().Any(entry => entry.Name != ".");
+    }
+
     /// <summary>Fetches a file into a nameless one in a folder of this machine.</summary>
     public async Task<FileStream> OpenAsync(PlacedFile file, string folder, CancellationToken cancellation)
     {
@@ -144,7 +151,7 @@ internal sealed record RepositoryFiles(INode Node, string? User, int Number, Sto
     private Task<IReadOnlyList<PlacedFile>> ListAllAsync(string stanza, CancellationToken cancellation) =>
         ListAsync($"{Folder}/archive/{stanza}".TrimEnd('/'), ["--recurse"], cancellation);
 
-    private async Task<IReadOnlyList<PlacedFile>> ListAsync(string folder, string[] options, CancellationToken stop)
+    private async Task<JsonDocument> ReadListingAsync(string folder, string[] options, CancellationToken stop)
     {
         var arguments = Arguments(["", "list", .. options, "repo-ls", folder]);
         var list = Complete(new ObservingCommand("sh", arguments), "list", new(folder, 0)) with
@@ -161,7 +168,12 @@ internal sealed record RepositoryFiles(INode Node, string? User, int Number, Sto
             throw PgBackRestErrors.From(Node.Name, list, 0, warning);
         }
 
-        using var listing = JsonDocument.Parse(answer);
+        return JsonDocument.Parse(answer);
+    }
+
+    private async Task<IReadOnlyList<PlacedFile>> ListAsync(string folder, string[] options, CancellationToken stop)
+    {
+        using var listing = await ReadListingAsync(folder, options, stop).ConfigureAwait(false);
         return
         [
             .. from entry in listing.RootElement.EnumerateObject()

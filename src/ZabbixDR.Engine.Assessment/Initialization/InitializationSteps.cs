@@ -1,0 +1,92 @@
+using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Backups.Archiving;
+using ZabbixDR.Engine.Backups.Mounting;
+using ZabbixDR.Engine.Setup.Initialization;
+
+namespace ZabbixDR.Engine.Initialization;
+
+/// <summary>The steps of Initialize-DrDeployment in their order, and when each one is needed.</summary>
+/// <param name="before">The topology that the checks have used.</param>
+/// <param name="changes">The changes to it.</param>
+/// <param name="checks">The results for <see cref="CheckIds"/>; null while the stanza is missing.</param>
+internal sealed class InitializationSteps(DrTopology before, TopologyChanges changes, IReadOnlyList<DrCheck>? checks)
+{
+    private static readonly string[] s_backup = ["backup.exists", "backup.age", "backup.full-age", "recovery.window"];
+    private static readonly string[] s_snapshot = ["etcd.snapshot-age", "repository.copies"];
+    private static readonly string[] s_archive = ["configuration.age", "configuration.current", "repository.copies"];
+    private static readonly string[] s_drill = ["recovery.drill"];
+
+    private static readonly string[] s_schedule =
+    [
+        "schedule.full-backup", "schedule.diff-backup", "schedule.verify", "schedule.restore-drill",
+        "schedule.etcd-snapshot", "schedule.configuration", "schedule.readiness",
+    ];
+
+    public static IReadOnlyList<string> CheckIds { get; } =
+        [.. s_backup, .. s_snapshot.Union(s_archive), .. s_drill, .. s_schedule];
+
+    public static InitializationStep Mount(IEnumerable<MountRepository> mounts) => new(
+        "Mount the repository, also at each boot",
+        new("Mount-PgBackRestRepository"),
+        [
+            string.Join(", ", mounts.Select(mount => mount.Target)),
+            "If it has backups already, its encryption and its retention are not changed.",
+        ]);
+
+    public IEnumerable<(InitializationStep Step, bool IsNeeded)> List(
+        IReadOnlyList<InstallPgBackRestConfiguration> files, IWalArchiving archiving, bool switchover)
+    {
+        var (topology, isNew) = (changes.Topology, checks is null);
+        var isKeyNew = before.Configuration?.Key is null;
+        var needsCopies = isKeyNew || before.Configuration!.InRepository != topology.Configuration!.InRepository;
+        var needsBackup = isNew || Fails(s_backup, CheckStatus.Warn);
+        var needsSchedule = Fails(s_schedule);
+        yield return (Configure(files), isNew);
+        yield return (new("Create the stanza", new CmdletCall("Initialize-PgBackRestStanza").With("SkipCheck")), isNew);
+        yield return (Archive(archiving, switchover), isNew || !archiving.IsDone);
+        foreach (var number in topology.PgBackRest!.Repositories.Select(one => one.Number))
+        {
+            var backup = new CmdletCall("Invoke-PgBackRestBackup").With("Type", "Full").With("Repository", number);
+            yield return (new($"Take a full backup into repository {number}", backup), needsBackup);
+        }
+
+        if (topology.Etcd is not null)
+        {
+            yield return (new("Save a snapshot of etcd", new("Save-EtcdSnapshot")), needsCopies || Fails(s_snapshot));
+        }
+
+        // The archive takes the repository's passphrase off this machine, so it does not wait for the later steps.
+        var archive = new CmdletCall("Backup-DrConfiguration");
+        string[] superseded = isKeyNew && !isNew ? ["Older archives without encryption are no longer restored."] : [];
+        var isOutdated = changes.Lines.Count > 0 || !archiving.IsDone || Fails(s_archive);
+        yield return (new("Archive the configuration files, encrypted", archive, superseded), isOutdated);
+        var drill = new CmdletCall("Invoke-PgRestoreDrill");
+        yield return (new("Verify the backup in a restore drill", drill), needsBackup || Fails(s_drill));
+        yield return (new("Schedule backups, drills and checks", new("Install-DrSchedule")), needsSchedule);
+        if (needsSchedule)
+        {
+            yield return (new("Archive the configuration files again, with the schedule", archive), true);
+        }
+    }
+
+    private static InitializationStep Configure(IReadOnlyList<InstallPgBackRestConfiguration> files) => new(
+        "Configure pgBackRest",
+        new CmdletCall("Install-PgBackRestConfiguration").With("Merge"),
+        NameList.Merge(files.SelectMany(
+            file => file.Warnings.Prepend($"{file.Node.Name}: writes {file.Path}, and keeps a copy of the old file"),
+            (file, text) => ((string?)file.Node.Name, text))));
+
+    private static InitializationStep Archive(IWalArchiving archiving, bool switchover)
+    {
+        var call = new CmdletCall("Enable-PgWalArchiving").With("Restart").With("Switchover", switchover);
+        string[] replaces = archiving.ReplacesOtherArchiver
+            ? ["This replaces the present archive_command. If it feeds another backup tool, that one gets no more WAL."]
+            : [];
+        var details = archiving.Describe().Split('\n').Skip(1).Select(line => line.Trim());
+        return new("Turn WAL archiving on", call, [.. details, .. replaces]);
+    }
+
+    private bool Fails(string[] ids, CheckStatus tolerated = CheckStatus.Pass) => checks?.Any(check =>
+        ids.Contains(check.Id) && check.Status is not (CheckStatus.Pass or CheckStatus.Skipped)
+        && check.Status != tolerated) is not false;
+}

@@ -1,0 +1,88 @@
+using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Backups.Archiving;
+using ZabbixDR.Engine.Backups.Mounting;
+using ZabbixDR.Engine.Checks;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Setup.Initialization;
+
+namespace ZabbixDR.Engine.Initialization;
+
+/// <summary>
+/// Plans Initialize-DrDeployment. The operations say what they would change, and the readiness checks say which backups
+/// are missing. So a repeated command continues without a journal.
+/// </summary>
+public static class PlanInitialization
+{
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
+
+    /// <summary>Reads the topology file and the nodes. Changes nothing.</summary>
+    /// <param name="connected">The session whose file and logins are used.</param>
+    /// <param name="repository">The repository that the user has named; null for that of the topology.</param>
+    /// <param name="switchover">Whether the primary is restarted after a switchover.</param>
+    /// <param name="cancellation">Ends the planning.</param>
+    public static async Task<InitializationPlan> RunAsync(
+        DeploymentSession connected, GivenRepository? repository, bool switchover, CancellationToken cancellation)
+    {
+        var location = await RepositoryChoice.MakeAsync(connected, repository, cancellation).ConfigureAwait(false);
+        var deployment = connected.With(location.Topology);
+        await using var closing = deployment.ConfigureAwait(false);
+        RepositoryChoice.RequireSecrets(deployment, cancellation);
+        var isSetUp = await PgBackRestSetup.IsCompleteAsync(deployment, cancellation).ConfigureAwait(false);
+        var request = new ArchivingRequest(Restart: true, switchover, null, s_limit) { IsPreview = !isSetUp };
+        var archiving = await WalArchiving.PrepareAsync(deployment, request, cancellation).ConfigureAwait(false);
+        (List<MountRepository> mounts, List<RepositorySettings> empty, List<DrCheck>? checks) = ([], [], null);
+        InstallPgBackRestConfiguration[] files = [];
+        if (isSetUp)
+        {
+            // This refuses the stanza of another database.
+            await InitializeStanza.PrepareAsync(deployment, false, false, s_limit, cancellation).ConfigureAwait(false);
+            checks = await CheckAsync(deployment, cancellation).ConfigureAwait(false);
+        }
+        else
+        {
+            mounts = await PgBackRestSetup.FindMountsAsync(deployment, cancellation).ConfigureAwait(false);
+            empty = await FindEmptyAsync(deployment, mounts.Count > 0, cancellation).ConfigureAwait(false);
+            files = await PgBackRestSetup.PrepareFilesAsync(deployment, cancellation).ConfigureAwait(false);
+        }
+
+        RepositoryChoice.RequireChosen(repository, empty);
+        var changes = TopologyDefaults.ForArchives(TopologyDefaults.ForEmpty(location, empty));
+        var steps = new InitializationSteps(location.Topology, changes, checks);
+        var all = steps.List(files, archiving, switchover).ToList();
+        return new InitializationPlan(location, changes)
+        {
+            Mount = mounts.Count == 0 ? null : InitializationSteps.Mount(mounts),
+            Steps = [.. all.Where(one => one.IsNeeded).Select(one => one.Step)],
+            Skipped = [.. all.Where(one => !one.IsNeeded).Select(one => one.Step.Title)],
+        };
+    }
+
+    // A repository that is not mounted yet counts as empty, so that the plan names each change that may follow.
+    private static async Task<List<RepositorySettings>> FindEmptyAsync(
+        DeploymentSession deployment, bool isUnmounted, CancellationToken cancellation)
+    {
+        var empty = new List<RepositorySettings>();
+        foreach (var repository in deployment.Topology.PgBackRest!.Repositories)
+        {
+            if ((isUnmounted && repository.Mount is not null)
+                || await PgBackRestSetup.IsEmptyAsync(deployment, repository, cancellation).ConfigureAwait(false))
+            {
+                empty.Add(repository);
+            }
+        }
+
+        return empty;
+    }
+
+    private static async Task<List<DrCheck>> CheckAsync(DeploymentSession deployment, CancellationToken cancellation)
+    {
+        var (checks, limits) = (new List<DrCheck>(), CheckThresholds.Of(deployment.Topology));
+        var results = CheckRun.ResultsAsync(deployment, InitializationSteps.CheckIds, limits, cancellation);
+        await foreach (var check in results.ConfigureAwait(false))
+        {
+            checks.Add(check);
+        }
+
+        return checks;
+    }
+}

@@ -1,0 +1,48 @@
+using System.Management.Automation;
+using System.Management.Automation.Runspaces;
+using System.Reflection;
+
+namespace ZabbixDR.Pipeline;
+
+/// <summary>Runs another cmdlet of the module in the same session, after the user has consented to it.</summary>
+internal static class NestedCommand
+{
+    /// <summary>Runs it without a prompt. Its first error ends it.</summary>
+    /// <param name="name">The cmdlet.</param>
+    /// <param name="parameters">Its arguments.</param>
+    /// <param name="warn">Receives its warnings.</param>
+    /// <param name="inform">Receives its messages for the host.</param>
+    /// <exception cref="RuntimeException">The cmdlet has failed.</exception>
+    public static List<object> Run(
+        string name, Dictionary<string, object> parameters, Action<string> warn, Action<string> inform)
+    {
+        // By name, PowerShell could find a function of the user, or nothing after an import with a prefix.
+        var (type, cmdlet) = typeof(NestedCommand).Assembly.GetExportedTypes()
+            .Select(type => (Type: type, Cmdlet: type.GetCustomAttribute<CmdletAttribute>()))
+            .Single(one => $"{one.Cmdlet?.VerbName}-{one.Cmdlet?.NounName}" == name);
+        using var shell = PowerShell.Create(RunspaceMode.CurrentRunspace);
+        shell.AddCommand(new CmdletInfo(name, type)).AddParameters(parameters)
+            .AddParameter("ErrorAction", ActionPreference.Stop)
+            .AddParameter("WarningAction", ActionPreference.Continue);
+        if (cmdlet!.SupportsShouldProcess)
+        {
+            shell.AddParameter("Confirm", false).AddParameter("WhatIf", false);
+        }
+
+        shell.Commands.Commands[0].MergeMyResults(PipelineResultTypes.Warning, PipelineResultTypes.Output);
+        shell.Commands.Commands[0].MergeMyResults(PipelineResultTypes.Information, PipelineResultTypes.Output);
+        var results = new List<object>();
+        try
+        {
+            shell.Invoke(input: null, output: results);
+            return [.. results.Select(Unwrap)];
+        }
+        finally
+        {
+            results.Select(Unwrap).OfType<WarningRecord>().ToList().ForEach(record => warn(record.Message));
+            results.Select(Unwrap).OfType<InformationRecord>().ToList().ForEach(record => inform($"{record}"));
+        }
+
+        static object Unwrap(object result) => result is PSObject wrapped ? wrapped.BaseObject : result;
+    }
+}
