@@ -143,7 +143,7 @@ public sealed class SingleServerChainTests(LabFixture fixture) : SingleServerReb
         await ShellAsync(
             $"cd /; runuser -u postgres -- sh -ec 'pg_basebackup -c fast -R -D {Standby}; cd {Standby}; "
             + "echo port=5544 >postgresql.conf; touch pg_ident.conf; echo local all all peer >pg_hba.conf; "
-            + $"{Bin}/pg_ctl start -D . -o \"-c archive_mode=off -c max_connections=500\" -l log' </dev/null");
+            + $"{Bin}/pg_ctl start -D . -o \"-c archive_mode=off -c max_connections=500\" -l standby.log' </dev/null");
         await QueryAsync("ALTER SYSTEM SET synchronous_standby_names = '*'");
         await QueryAsync("SELECT pg_reload_conf()");
         Run("Invoke-PgBackRestBackup Diff");
