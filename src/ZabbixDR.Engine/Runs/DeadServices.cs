@@ -131,7 +131,7 @@ internal sealed class DeadServices(
                 .UntilAsync(look, seen => seen.Value is { IsDone: true }, cancellation).ConfigureAwait(false);
             if (state is not { IsDone: true })
             {
-                Warn($"The result of step {wait.Id} does not hold again yet: {state?.Detail ?? failure!.Finding}.");
+                Warn($"The result of step {wait.Id} is not restored yet: {state?.Detail ?? failure!.Finding}.");
             }
         }
     }
@@ -157,7 +157,7 @@ internal sealed class DeadServices(
             _withoutPatroni.Add(service.Node);
         }
 
-        Warn($"{service} is not started again: {why}. If it should run, start it there with systemctl.");
+        Warn($"{service} is not restarted: {why}. If it should run, start it there with systemctl.");
     }
 
     private void Warn(string text) => messages?.Report(new OperationMessage(IsWarning: true, text));

@@ -34,5 +34,5 @@ internal sealed record NewAttempt(AdvisedCommand Command, string? Loses, bool Un
     }
 
     public string Advise(AdvisedCommand commands) =>
-        Loses is null ? $"To go on with it: {commands}." : $"To stop there, and lose {Loses}: {commands}.";
+        Loses is null ? $"To retry: {commands}." : $"To stop there, and lose {Loses}: {commands}.";
 }

@@ -8,7 +8,7 @@ internal static class OutdatedRun
     public static bool IsOne(DrPlan plan) => plan.Steps.Any(step => step.GetType() == typeof(DrPlanStep));
 
     private static string Finding(DrPlan plan) =>
-        $"version {plan.ModuleVersion} of the module began it, with steps that this version cannot do. "
+        $"version {plan.ModuleVersion} of the module started it, with steps that this version cannot run. "
         + "Nothing was changed";
 
     /// <error>The plan has a format that this version cannot run.</error>

@@ -47,7 +47,7 @@ internal sealed class PatroniRestartGuard(DeploymentSession deployment, RunNodes
             var state = await ServerState.ReadAsync(deployment.Postgres, other, cancellation).ConfigureAwait(false);
             if (state.Status is not null)
             {
-                return state.IsWritable ? $"{other.Name} takes writes" : null;
+                return state.IsWritable ? $"{other.Name} accepts writes" : null;
             }
 
             var fence = await UnitFence.LookAsync(other, unit, cancellation).ConfigureAwait(false);

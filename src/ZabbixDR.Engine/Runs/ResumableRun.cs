@@ -59,5 +59,5 @@ public static class ResumableRun
         plan.Steps.Any(step => step is IBackupStep)
             ? "its later steps need the backup: Patroni builds a standby from it"
             : "the run takes no backup",
-        "Leave -SkipBackup out.");
+        "Omit -SkipBackup.");
 }

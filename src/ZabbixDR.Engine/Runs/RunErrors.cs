@@ -9,7 +9,7 @@ internal sealed class RunErrors(RunHistory history)
 {
     private DrPlan Plan => history.Plan;
 
-    /// <error>A step failed. The run keeps its lock, and the error names the ways on.</error>
+    /// <error>A step failed. The run keeps its lock, and the error lists the ways to continue.</error>
     public DrException StepFailed(DrPlanStep? step, DrException failure, RunLeftovers found) => DrException.Of(
         failure.Kind,
         step?.Node ?? failure.Node,
@@ -24,7 +24,7 @@ internal sealed class RunErrors(RunHistory history)
         failure.Node,
         Tried(null),
         $"another operator has taken over the run, or abandoned it ({failure.Finding.TrimEnd('.')})",
-        $"Do nothing here. Get-DrRun {Plan.Id} and Get-DrLock show who works on it, and its progress.",
+        $"Do nothing here. Get-DrRun {Plan.Id} and Get-DrLock show who is working on it, and its progress.",
         failure);
 
     /// <error>The run failed before it changed anything in use.</error>

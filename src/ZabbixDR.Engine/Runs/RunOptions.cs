@@ -134,7 +134,7 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
         {
             if (Choice.Action == RunAction.Wait)
             {
-                return "The run is still working on this management host. Wait until it ends.";
+                return "The run is still active on this management host. Wait until it ends.";
             }
 
             if (Choice is { Action: RunAction.StartOver, Command: var commands })
@@ -155,11 +155,11 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
             [
                 Missing is [] || NoResume is not null
                     ? null
-                    : $"If you can bring {missing} back, do that, and ask Get-DrScenario. Otherwise keep it off.",
+                    : $"If you can bring {missing} back, do that, and run Get-DrScenario. Otherwise keep it off.",
                 Resume switch
                 {
                     null when this is { LacksQuorum: true, NoResume: null, Missing: [] } =>
-                        $"etcd has no quorum. If you can bring its members back, resume then: Resume-DrRun {Id}.",
+                        $"etcd has no quorum. If you can bring its members back, then resume: Resume-DrRun {Id}.",
                     null => $"The run cannot be resumed: {Obstacle}.",
                     _ when !resumes => "The same step would fail again.",
                     _ when Missing is [] => $"Fix the cause, then resume with: {Resume}.",

@@ -10,12 +10,12 @@ internal static class RunRefusals
     private const string ByHand = "To undo it by hand, follow the Undo text of each step in the plan.";
     private const string WayOn = "Nothing was changed. Get-DrScenario names the next command.";
 
-    /// <error>Another run rolls this run back, or has done so.</error>
+    /// <error>Another run is rolling this run back, or has done so.</error>
     public static DrException RunUndone(string run, string undo) => DrException.Of(
         DrErrorKind.Precondition,
         null,
         $"Checking the run {run}",
-        $"run {undo} undoes it, or has undone it",
+        $"run {undo} is undoing it, or has undone it",
         $"See Get-DrRun {undo}. If that run stopped early, Get-DrScenario names the next command. "
             + $"To start a new undo instead, first abandon that run: {RunCommands.Abandon(undo)}");
 
@@ -29,7 +29,7 @@ internal static class RunRefusals
 
     /// <error>The run has succeeded, so there is nothing to resume or to abandon.</error>
     public static DrException RunHasSucceeded(string run) => DrException.Of(
-        DrErrorKind.Precondition, null, $"Checking the run {run}", "it has succeeded already", "Get-DrRun shows it.");
+        DrErrorKind.Precondition, null, $"Checking the run {run}", "it has already succeeded", "Get-DrRun shows it.");
 
     /// <error>An operator has abandoned the run, so it cannot be resumed.</error>
     public static DrException RunAbandoned(JournalLine line) => DrException.Of(
@@ -39,7 +39,7 @@ internal static class RunRefusals
         $"{line.Operator} abandoned it at {line.At:u} ({line.Facts![JournalLine.AbandonedFact]})",
         WayOn);
 
-    /// <error>A later run or a new primary has overtaken the run. Its steps could destroy newer data.</error>
+    /// <error>A later run or a new primary has superseded the run. Its steps could destroy newer data.</error>
     public static DrException RunOvertaken(string run, Overtaking overtaking) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -56,7 +56,7 @@ internal static class RunRefusals
         $"It can be neither resumed nor undone. Abandon it: {RunCommands.Abandon(run)}. "
             + $"Get-DrRun {run} shows its error, which says what to do afterwards.");
 
-    /// <error>A host of the run was replaced, and has nothing of what the run did there.</error>
+    /// <error>A host of the run was replaced, and has none of the changes that the run made there.</error>
     public static DrException RunHostReplaced(string run, string node) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -66,14 +66,18 @@ internal static class RunRefusals
 
     /// <error>A node that the run leaves out as fenced answers again.</error>
     public static DrException FencedNodeIsBack(string run, string node) => DrException.Of(
-        DrErrorKind.Precondition, null, $"Resuming the run {run}", $"{node} was fenced for it, and is on again", WayOn);
+        DrErrorKind.Precondition,
+        null,
+        $"Resuming the run {run}",
+        $"{node} was fenced for it, and is powered on again",
+        WayOn);
 
-    /// <error>-Fenced names a node without which the run cannot reach its end.</error>
+    /// <error>-Fenced names a node without which the run cannot finish.</error>
     public static DrException RunNeedsNode(string run, IEnumerable<string> nodes, string advice) => DrException.Of(
         DrErrorKind.Precondition,
         null,
         $"Continuing the run {run}",
-        $"it cannot reach its end without {string.Join(", ", nodes)}",
+        $"it cannot finish without {string.Join(", ", nodes)}",
         advice);
 
     /// <error>The resumed run would lose more than its operator has agreed to, and -AcceptLoss is missing.</error>
@@ -89,7 +93,7 @@ internal static class RunRefusals
         DrErrorKind.Precondition,
         null,
         $"Planning the undo of run {run}",
-        "etcd has no quorum, so Patroni cannot make a primary",
+        "etcd has no quorum, so Patroni cannot elect a primary",
         WayOn);
 
     /// <error>This kind of recovery cannot be rolled back.</error>
@@ -108,5 +112,5 @@ internal static class RunRefusals
         $"it is past the point of no return ({begun.What}): later writes are only in the new data",
         Finish(undone) + ((undone.Plan.Request as UndoableRequest)?.InsteadOfUndo(undone) ?? ByHand));
 
-    private static string Finish(RunHistory run) => run.HasSucceeded ? "" : "Get-DrScenario tells how to go on. ";
+    private static string Finish(RunHistory run) => run.HasSucceeded ? "" : "Get-DrScenario shows the next step. ";
 }

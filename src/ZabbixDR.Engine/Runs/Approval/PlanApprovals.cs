@@ -155,7 +155,7 @@ public static class PlanApprovals
         $"Checking the approvals of the plan {plan.Id}",
         approvals.Count == 0
             ? "it has none, and the topology requires one (approval)"
-            : $"only {approvals[0].By} has approved it, who made it as {plan.CreatedBy}",
+            : $"only {approvals[0].By} has approved it, and the same person created it as {plan.CreatedBy}",
         HowTo);
 
     /// <error>The topology names no allowed signers.</error>
@@ -187,8 +187,8 @@ public static class PlanApprovals
         DrErrorKind.InvalidInput,
         null,
         $"Looking for {keyFile} in {allowed}",
-        $"the key stands for {string.Join(" and ", principals)}",
-        "Say who you are with -Principal.");
+        $"the key belongs to {string.Join(" and ", principals)}",
+        "Specify who you are with -Principal.");
 
     /// <error>The plan was changed after its approval, or the signer is not allowed.</error>
     private static DrException ApprovalInvalid(SavedPlan saved, PlanApproval approval, string said) => DrException.Of(

@@ -70,12 +70,12 @@ public static class KnownRuns
         return histories;
     }
 
-    /// <error>A copy of the journal has another plan than the other copies, and was ignored.</error>
+    /// <error>A copy of the journal has a different plan from the other copies, and was ignored.</error>
     private static DrException JournalDisputed(RunHistory history, string node) => DrException.Of(
         DrErrorKind.InvalidData,
         node,
         $"Reading the journal of run {history.Plan.Id}",
-        $"the copy there has another plan than the copies on {string.Join(", ", history.FoundAt)}",
+        $"the copy there has a different plan from the copies on {string.Join(", ", history.FoundAt)}",
         "The copy was ignored. The module never changes a plan: check who can write files on that node.");
 
     /// <summary>The error for an id that no run has.</summary>

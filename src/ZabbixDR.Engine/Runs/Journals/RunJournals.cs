@@ -137,7 +137,7 @@ internal static class RunJournals
         null,
         $"Writing the journal {file}",
         $"{cause.Message}; the step was not started",
-        "Free some space, or grant write access to the file. A step starts only after it is written to the journal.",
+        "Free disk space, or grant write access to the file. A step starts only after it is written to the journal.",
         cause);
 
     /// <error>A journal cannot be read.</error>

@@ -16,5 +16,5 @@ internal static class LockErrors
     /// <summary>The remedy for a command that meets a lock. Only the journals tell how its run can go on.</summary>
     public static string WaitFor(string? run) =>
         $"Wait until that run ends. {RunCommands.Show(run)} shows its progress. If it has stopped, "
-            + "Get-DrScenario tells whether to resume, undo or abandon it.";
+            + "Get-DrScenario shows whether to resume, undo or abandon it.";
 }

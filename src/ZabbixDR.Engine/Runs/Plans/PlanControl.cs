@@ -79,12 +79,12 @@ public static class PlanControl
         $"version {plan.ModuleVersion} of the module wrote it, in a format that this version cannot run",
         "Run it with that version, or make a new plan.");
 
-    /// <error>The plan has run already.</error>
+    /// <error>The plan has already run.</error>
     private static DrException PlanWasRun(DrPlan plan) => DrException.Of(
         DrErrorKind.Precondition,
         null,
         $"Checking the plan {plan.Id}",
-        "the plan has run already: its run has a journal",
+        "the plan has already run: its run has a journal",
         $"See that run with Get-DrRun {plan.Id}. If it stopped early, continue it with Resume-DrRun {plan.Id}. "
             + "To repeat the work, make a new plan with New-DrPlan.");
 

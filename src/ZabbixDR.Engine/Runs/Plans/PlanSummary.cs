@@ -92,7 +92,7 @@ public sealed class PlanSummary
         var isAnswered = _whole.Steps.Any(step => step.Asks && !IsLeft(step));
         return down switch
         {
-            [] => "no more: that part of the run is done",
+            [] => "no further downtime: that part of the run is done",
             _ when IsLeft(first) && isAnswered && outline.DowntimeAfterYes is { } text => $"{text}; {estimate}",
             _ when IsLeft(first) => $"{outline.Downtime}; {estimate}",
             _ => $"it has begun, and lasts until the run has continued; the rest: {estimate}",

@@ -33,8 +33,8 @@ public sealed record UndoRequest(string Run) : RecoveryRequest
     internal override PlanOutline Outline(DrPlan plan) => new(
         "the data and files from before that run",
         plan.First<UnfenceUnit>() is not null
-            ? "until the services that are stopped run again"
-            : "none, but for a service that a step restarts",
+            ? "until the stopped services are running again"
+            : "none, except for a service that a step restarts",
         "not possible; run the recovery again instead")
     {
         Loses = plan.Loses ?? "what that run has restored",

@@ -24,5 +24,5 @@ internal sealed record EtcdLoginNeeded(string Node) : Prerequisite(Node)
         Node,
         "Logging in to etcd",
         reason ?? "it refuses the login",
-        "Correct the section etcd of the topology file. Nothing was changed.");
+        "Correct the etcd section of the topology file. Nothing was changed.");
 }

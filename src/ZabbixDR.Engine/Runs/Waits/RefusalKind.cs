@@ -16,7 +16,7 @@ namespace ZabbixDR.Engine.Runs.Waits;
 internal sealed record RefusalKind(string Why, string Words, string Remedy, bool IsReplicated = false)
 {
     private const string Settings = @"In psql, \drds shows the settings of roles and databases, and "
-        + "pg_settings those of the server. Only new connections get a changed one of a role.";
+        + "pg_settings those of the server. A changed role setting applies only to new connections.";
 
     // Class 54.
     public static RefusalKind Wraparound { get; } = new(
@@ -50,8 +50,8 @@ internal sealed record RefusalKind(string Why, string Words, string Remedy, bool
         // Class 53.
         new("a disk is full",
             "No space left on device|Disk quota exceeded",
-            "Free space where the error names it: that can be a tablespace, or /dev/shm for a shared memory segment. "
-                + "Never delete files in pg_wal."),
+            "Free disk space at the path in the error: that can be a tablespace, or /dev/shm for a shared memory "
+                + "segment. Never delete files in pg_wal."),
         new("its lock table is full",
             "out of shared memory",
             "End the transaction with the most rows in pg_locks. If the partitions need that many, raise the setting "
@@ -62,16 +62,16 @@ internal sealed record RefusalKind(string Why, string Words, string Remedy, bool
         },
         new("it is out of memory, processes or open files",
             "out of memory|Cannot allocate memory|could not fork|Too many open files",
-            "End what uses them up on the database host, or raise the limit of the unit that runs PostgreSQL. For "
-                + "memory, lower work_mem."),
+            "Stop the processes that exhaust them on the database host, or raise the limit of the unit that runs "
+                + "PostgreSQL. For memory, lower work_mem."),
         new("a connection limit is reached",
             "too many connections for (role|database)",
             "Raise it with ALTER ROLE or ALTER DATABASE … CONNECTION LIMIT; -1 is no limit. Each process of a Zabbix "
                 + "server can need a connection.",
             IsReplicated: true),
-        new("max_connections is used up",
+        new("max_connections is exhausted",
             "too many clients already|remaining connection slots",
-            "Find in pg_stat_activity who holds them. End those sessions, or raise max_connections."),
+            "Check in pg_stat_activity who holds them. End those sessions, or raise max_connections."),
         new("a statement exceeds a limit",
             "temp_file_limit|stack depth limit|tuple decompression limit",
             $"Raise the setting that the error names. {Settings}"),
@@ -93,7 +93,7 @@ internal sealed record RefusalKind(string Why, string Words, string Remedy, bool
         // Classes 28, 55 and 42.
         new("logins are turned off",
             "not permitted to log in|is not currently accepting connections",
-            "When the maintenance is over, run ALTER ROLE … LOGIN, or ALTER DATABASE … ALLOW_CONNECTIONS true.",
+            "When maintenance has finished, run ALTER ROLE … LOGIN, or ALTER DATABASE … ALLOW_CONNECTIONS true.",
             IsReplicated: true),
         new("a privilege is missing",
             "permission denied for|must be owner of|row-level security",
@@ -108,7 +108,7 @@ internal sealed record RefusalKind(string Why, string Words, string Remedy, bool
         new("a database object is missing",
             "(relation|column|function|schema|database) [^:]* does not exist",
             "Check DBName and DBSchema. If the object was renamed, rename it back. If it was dropped, "
-                + "Find-PgRecoveryTarget finds when: see data-deleted.md.",
+                + "Find-PgRecoveryTarget finds the time: see data-deleted.md.",
             IsReplicated: true),
 
         // Classes 23 and 22.
@@ -116,10 +116,10 @@ internal sealed record RefusalKind(string Why, string Words, string Remedy, bool
             "no partition of relation",
             "Create the partition for the current time, and repair the job that creates partitions.",
             IsReplicated: true),
-        new("a key is in use already",
+        new("a key is already in use",
             "duplicate key value",
             "Zabbix's next id may be behind the table, as after an import. Stop the Zabbix servers, delete that "
-                + "table's row in the table ids, and start them. If the key has a sequence, advance it with setval.",
+                + "table's row in the ids table, and start them. If the key has a sequence, advance it with setval.",
             IsReplicated: true),
         new("a row violates a constraint",
             "violates (check|not-null|foreign key|exclusion) constraint",

@@ -61,7 +61,7 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
             _permanent.Clear();
         }
 
-        var name = $"{unit} on {node.Name}{(isDown ? " does not run" : "")}";
+        var name = $"{unit} on {node.Name}{(isDown ? " is not running" : "")}";
 
         // A running service logs an error again as long as it matters. An earlier one counts only if it names a cause.
         var isOver = !isDown && error is { IsSpecific: false } && error == _beforeWait;

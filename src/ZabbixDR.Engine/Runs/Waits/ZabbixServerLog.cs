@@ -7,7 +7,7 @@ namespace ZabbixDR.Engine.Runs.Waits;
 /// <summary>Finds in a Zabbix server's log why the server does not work.</summary>
 internal static partial class ZabbixServerLog
 {
-    public const string ReadOnlyRemedy = "If it lasts, make DBHost lead to the primary. Before Zabbix 8.0, a list of "
+    public const string ReadOnlyRemedy = "If it persists, point DBHost to the primary. Before Zabbix 8.0, a list of "
         + "hosts needs PGTARGETSESSIONATTRS=read-write in the server's unit. A load balancer must ask each server's "
         + "/primary, and default_transaction_read_only must be off.";
 
@@ -15,11 +15,11 @@ internal static partial class ZabbixServerLog
         + "version that has upgraded it, or recover the database to before that upgrade: see zabbix-upgrade.md.";
 
     public const string SchemaOlderRemedy = "The database's schema is older than Zabbix's packages. Start a single "
-        + "server without HANodeName to upgrade it. To go back, or if the upgrade has failed, see zabbix-upgrade.md.";
+        + "server without HANodeName to upgrade it. To roll back, or if the upgrade has failed, see zabbix-upgrade.md.";
 
     private const string Start = "Starting Zabbix Server";
 
-    private const string OtherPassword = "The recovered database may have another password for this role: correct "
+    private const string OtherPassword = "The recovered database may have a different password for this role: correct "
         + "DBPassword, or set it with ALTER ROLE … PASSWORD ….";
 
     /// <summary>For so long after an automatic restart, a server may be in a crash loop.</summary>
@@ -86,14 +86,14 @@ internal static partial class ZabbixServerLog
             $"{OtherPassword} If PgBouncer's auth_file has a hash, then copy rolpassword from pg_authid into that file "
             + "on each server, and reload PgBouncer: ALTER ROLE makes a new secret even for the same password.",
         _ when pooler is not null && ReadOnlyAddresses(error).Any() =>
-            "If the primary's address is called read-only, PgBouncer there still reports the state of a standby: "
+            "If the primary's address is reported as read-only, PgBouncer there still reports the state of a standby: "
             + $"run systemctl restart {pooler.Unit} on the primary.",
         { Kind: FaultKind.ReadOnly } => ReadOnlyRemedy,
         _ when error.Line.Contains("database version", StringComparison.Ordinal)
             || error.Line.Contains("upgrade", StringComparison.Ordinal) =>
             "The recovery target is older than an upgrade of Zabbix: install the old version again, or start a single "
             + "server to upgrade the database.",
-        _ => "If it lasts, correct the cause on that node. The server then starts by itself; if not, start it.",
+        _ => "If it persists, correct the cause on that node. The server then starts by itself; if not, start it.",
     };
 
     private static string? RecentCrash(List<string> lines) =>
