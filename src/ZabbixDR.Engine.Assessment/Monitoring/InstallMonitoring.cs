@@ -161,7 +161,7 @@ public sealed class InstallMonitoring
         reasons,
         "Nothing was changed.");
 
-    /// <error>Zabbix has a host of that name without the template, so it may be another one.</error>
+    /// <error>Zabbix has a host of that name without the template, so it may be an unrelated host.</error>
     private DrException MonitoringHostTaken() => DrException.Of(
         DrErrorKind.Precondition,
         null,

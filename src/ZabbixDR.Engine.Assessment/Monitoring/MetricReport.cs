@@ -34,7 +34,7 @@ public sealed class MetricReport
     /// <summary>What a filtered pipeline means for the receivers; null if it had all results.</summary>
     public string? Warning => Summary is not null
         ? null
-        : $"The pipeline has only a part of the results. {Checks.Count} of {AllChecks.Count} checks are "
+        : $"The pipeline has only some of the results. {Checks.Count} of {AllChecks.Count} checks are "
             + "updated. The others, the verdict and the time of the last run stay as they were.";
 
     internal string Deployment { get; }
@@ -70,7 +70,7 @@ public sealed class MetricReport
     internal DrMetricDelivery Delivered(DrMetricReceiver receiver, string target) =>
         new() { Receiver = receiver, Target = target, Verdict = Summary?.Verdict };
 
-    /// <error>The pipeline has a result that is not one of Test-DrReadiness.</error>
+    /// <error>The pipeline has a result that does not come from Test-DrReadiness.</error>
     private static DrException MetricNotOfReadiness(string id) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

@@ -132,7 +132,7 @@ public static class PrometheusFile
         null,
         $"Writing the metrics to {path}",
         "the file exists, and does not hold metrics of this module",
-        "Nothing was changed. Choose a file of its own, such as zabbixdr.prom.");
+        "Nothing was changed. Choose a separate file, such as zabbixdr.prom.");
 
     private sealed record Sample(string Name, long? Value, params (string Name, string Value)[] Labels);
 }

@@ -41,7 +41,7 @@ internal sealed class VerdictHook(string command, string stateFile)
             || now.Failing.Except(last.Failing ?? []).Any();
         if (isNews)
         {
-            var lost = last?.IsInZabbix is true && !isInZabbix ? "Zabbix no longer takes the results." : null;
+            var lost = last?.IsInZabbix is true && !isInZabbix ? "Zabbix no longer accepts the results." : null;
             var findings = report.Summary.Findings.Select(finding => finding.Id).Distinct()
                 .Select(id => $"{id}: {report.Checks.First(check => check.Id == id).Text}");
             var text = string.Join('\n', findings.Prepend(undelivered?.Message ?? lost).OfType<string>());
@@ -98,7 +98,7 @@ internal sealed class VerdictHook(string command, string stateFile)
         }
         catch (Exception error) when (FileErrors.Knows(error))
         {
-            throw FileErrors.From("Keeping the verdict for the hook", stateFile, error);
+            throw FileErrors.From("Saving the verdict for the hook", stateFile, error);
         }
     }
 

@@ -36,7 +36,7 @@ internal static class BlockedBackups
 
     public static ScenarioDraft? StillDue(Situation now) =>
         now.State.Readings.DueBackups.Value?.StillDue(now.State) is { } due
-            ? now.Scenario("A full backup is still due after a recovery", "nothing", now.LossNow()) with
+            ? now.Scenario("A full backup is still due after a recovery", IfYouWait.NoRecovery, now.LossNow()) with
             {
                 Cause = due.Finding,
                 Next = NextCommand.FullBackup.With("Repository", due.Repository),

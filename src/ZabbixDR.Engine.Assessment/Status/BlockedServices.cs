@@ -20,8 +20,8 @@ internal static class BlockedServices
 
         var title = state.Primary is null
             ? "The database has no primary: a run has left services blocked"
-            : $"A run has left services blocked; {state.Primary} serves";
-        var scenario = now.Scenario(title, "nothing: a blocked unit does not start", "nothing");
+            : $"A run has left services blocked; {state.Primary} is the primary";
+        var scenario = now.Scenario(title, "the blocked services do not start by themselves", "nothing");
         if (state.Etcd.HasQuorum is false && MixedEtcd(now, scenario) is { } mixed)
         {
             return mixed;
@@ -102,8 +102,10 @@ internal static class BlockedServices
         {
             Title = "etcd has no quorum: its restore was abandoned",
             Cause = $"run {mixed.Plan.Id} has left the members with the data of different clusters",
-            Loses = state.Primary is null ? "not known: the command shows it before it asks" : "nothing in PostgreSQL",
-            Decision = off is [] ? null : $"Switch {string.Join(", ", off)} on again, or replace it.",
+            Loses = state.Primary is null
+                ? "not known: the command shows it in its confirmation prompt"
+                : "nothing in PostgreSQL",
+            Decision = off is [] ? null : $"Power on {string.Join(", ", off)} again, or replace it.",
             Next = off is not [] ? NextCommand.ListNodes : isUndone ? undo : restore,
             Note = undo is null ? null : $"If each member still has its old data, this puts it back: {undo}",
         };
@@ -127,7 +129,7 @@ internal static class BlockedServices
             {
                 Title = "etcd has no quorum: its repair was abandoned",
                 Loses = state.Primary is null ? $"not known: {survivor} may name an earlier leader" : now.LossOfRepair,
-                Decision = off is [] ? null : $"Switch {string.Join(", ", off)} on again, or keep it off.",
+                Decision = off is [] ? null : $"Power on {string.Join(", ", off)} again, or keep it off.",
                 Next = NextCommand.RepairQuorum(off).With("Survivor", survivor),
             };
         }

@@ -32,7 +32,7 @@ internal static class Causes
         { ActiveState: "deactivating", IsLooping: false } => $"{service.Unit} on {node} is stopping",
         { ActiveState: "inactive", Error.Value: not { IsSpecific: true } } => $"{service.Unit} on {node} is stopped",
         { Error.Value: { } error } => $"{service.Unit} on {node} logs: {error.Line}",
-        { EarlierError: { } error } => $"{service.Unit} on {node} has logged earlier: {error.Line}",
+        { EarlierError: { } error } => $"{service.Unit} on {node} logged earlier: {error.Line}",
         { ActiveState: "failed" } => $"{service.Unit} on {node} has failed",
         { IsLooping: true } => $"{service.Unit} on {node} is in a restart loop, with {service.Restarts} restarts",
         _ => service.Error.Unknown?.Finding,
@@ -51,7 +51,7 @@ internal static class Causes
             $"the disk of {node} is full: {NodeDisks.Describe(disk)}",
             NodeDisks.FindRetainingSlot(facts, disk)?.ToString(),
             facts?.Archiver is { WaitingCount: > 1 } archiver
-                ? $"{ByteSize.ToText(archiver.WaitingBytes)} of WAL wait to be archived"
+                ? $"{ByteSize.ToText(archiver.WaitingBytes)} of WAL is waiting to be archived"
                 : null,
             state.Node(node).KeptData is [_, ..] kept ? $"recoveries have kept {string.Join(", ", kept)}" : null);
     }
@@ -75,19 +75,19 @@ internal static class Causes
     {
         FaultKind.DiskFull => $"Free disk space on {node}, or enlarge its file system. Never delete files in pg_wal.",
         FaultKind.Certificate => "Renew or correct the certificate that the error names.",
-        FaultKind.LoginRefused => $"Correct the refused login: the password in the configuration on {node} must be "
+        FaultKind.LoginRefused => $"Fix the failed login: the password in the configuration on {node} must be "
             + "that of the user, and the server's access rules must admit this host.",
         FaultKind.Passphrase => $"Set the repository's passphrase (repoN-cipher-pass) for pgBackRest on {node}.",
         FaultKind.Program => $"Install the missing program or library on {node}, in the version of the other hosts.",
         FaultKind.SchemaNewer => ZabbixServerLog.SchemaNewerRemedy,
         FaultKind.SchemaOlder => ZabbixServerLog.SchemaOlderRemedy,
         FaultKind.FileAccess => $"Correct the owner and the mode of the path that the error names on {node}, and check "
-            + "that its file system is writable. A data directory of PostgreSQL needs the mode 0700 or 0750.",
-        FaultKind.PortInUse => $"End the other process that listens on this port: ss -ltnp on {node} names it.",
-        FaultKind.LockFile => $"Make sure that no process of PostgreSQL runs on {node}. Then delete the lock file that "
-            + "the error names.",
-        FaultKind.LimitReached => "Raise the limit that the error names, or end what uses it up.",
-        FaultKind.Configuration => $"Correct the configuration on {node}: the error names the place.",
+            + "that its file system is writable. A PostgreSQL data directory needs mode 0700 or 0750.",
+        FaultKind.PortInUse => $"Stop the other process that listens on this port: ss -ltnp on {node} shows it.",
+        FaultKind.LockFile => $"Make sure that no PostgreSQL process is running on {node}. Then delete the lock file "
+            + "that the error names.",
+        FaultKind.LimitReached => "Raise the limit that the error names, or stop the processes that exhaust it.",
+        FaultKind.Configuration => $"Correct the configuration on {node}: the error shows where.",
         _ => null,
     };
 

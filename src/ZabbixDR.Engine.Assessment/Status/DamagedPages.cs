@@ -16,7 +16,8 @@ internal static class DamagedPages
         }
 
         var role = damaged == state.Primary ? "primary" : "standby";
-        var scenario = now.Scenario($"PostgreSQL on the {role} {damaged} has damaged pages", "nothing", "nothing") with
+        var title = $"PostgreSQL on the {role} {damaged} has damaged pages";
+        var scenario = now.Scenario(title, IfYouWait.NoRecovery, "nothing") with
         {
             Cause = PageDamage.Describe(state, damaged),
         };
@@ -37,8 +38,8 @@ internal static class DamagedPages
             {
                 Scenario = FailureScenario.DatabaseCorruption,
                 Loses = "nothing that is archived; the old data is kept",
-                Decision = $"Check the storage of {damaged}. No undamaged standby follows, and the service is down "
-                    + "during the recovery.",
+                Decision = $"Check the storage of {damaged}. No undamaged standby is replicating, and the service is "
+                    + "down during the recovery.",
                 Next = NextCommand.RecoverLatest(damaged.Name, now.Fenced),
                 Note = $"It starts from the newest backup without damaged pages. {Repaired}",
             };

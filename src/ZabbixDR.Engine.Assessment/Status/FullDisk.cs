@@ -20,7 +20,7 @@ internal static class FullDisk
         return (full, state.Primary) switch
         {
             (null, _) => null,
-            (_, not null) => Of(now, full.Name, $"The primary {full} cannot go on writing: its disk is full") with
+            (_, not null) => Of(now, full.Name, $"The primary {full} cannot continue writing: its disk is full") with
             {
                 Alone = "PostgreSQL stops when it needs the next WAL segment",
             },
@@ -65,14 +65,14 @@ internal static class FullDisk
         var facts = state.Servers.FirstOrDefault(one => one.Name == node)?.Facts.Value;
         var remedy = RemedyOf(state, node);
         var isArchiving = facts?.Archiver.IsFailing is true && NodeDisks.HoldsWal(disk);
-        return now.Scenario(title, "nothing", now.LossNow()) with
+        return now.Scenario(title, IfYouWait.NoRecovery, now.LossNow()) with
         {
             Cause = Causes.Join(
                 [Causes.OfDisk(state, node), .. state.Node(node).Services.Select(one => Causes.Of(node, one))]),
             Decision = NodeDisks.FindRetainingSlot(facts, disk) switch
             {
                 { } slot => LayoutAdvice.Of(state.Topology).DropSlot(slot),
-                _ when isArchiving => $"Repair the archiving: PostgreSQL keeps all WAL until then. {remedy}",
+                _ when isArchiving => $"Fix WAL archiving: PostgreSQL keeps all WAL until then. {remedy}",
                 _ => remedy,
             },
             Next = isArchiving ? NextCommand.Diagnose : ShowUsage(state, node, disk),

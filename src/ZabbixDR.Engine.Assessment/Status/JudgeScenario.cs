@@ -11,11 +11,11 @@ namespace ZabbixDR.Engine.Status;
 /// </summary>
 public static class JudgeScenario
 {
-    private const string OnlyObserves = "The profile Observe reads no log and changes nothing. "
-        + "For the cause and the repair, connect with the profile Operate, and ask again.";
+    private const string OnlyObserves = "The Observe profile reads no logs and changes nothing. "
+        + "To see the cause and the fix, connect with the Operate profile, and run Get-DrScenario again.";
 
     private const string NotObserved =
-        "The profile Observe cannot check whether Zabbix stores values, or whether pgBackRest is stopped. ";
+        "The Observe profile cannot check whether Zabbix stores values, or whether pgBackRest is stopped. ";
 
     private static readonly TimeSpan s_writing = TimeSpan.FromSeconds(8);
 
@@ -133,10 +133,10 @@ public static class JudgeScenario
 
     private static ScenarioDraft? NothingAnswers(Situation now) => now.Silent.Count < now.State.Nodes.Count
         ? null
-        : now.Scenario("No node answers", "not known", "not known") with
+        : now.Scenario("No node answers", IfYouWait.Unknown, "not known") with
         {
             Evidence = [$"none of the {now.State.Nodes.Count} nodes answers the management host"],
-            Decision = "Find out whether the hosts are off, and switch them on.",
+            Decision = "Find out whether the hosts are off, and power them on.",
             Next = NextCommand.ListNodeFailures,
             Note = "The management host may have lost its network. Check from another host before you act. "
                 + "If all hosts are gone, Restore-DrCluster rebuilds everything on new ones.",
@@ -154,7 +154,7 @@ public static class JudgeScenario
         }
 
         var (what, node) = (server is null ? "etcd" : "PostgreSQL", state.Node(name));
-        return now.Scenario($"The state of {what} on {name} is not known", "not known", "not known") with
+        return now.Scenario($"The state of {what} on {name} is not known", IfYouWait.Unknown, "not known") with
         {
             Cause = Causes.Of(state, name, server is null ? NodeRole.Etcd : NodeRole.Postgres),
             Decision = "Get access to it first: the service may be running. For a slow host, use -Timeout 60s.",
@@ -169,9 +169,10 @@ public static class JudgeScenario
         var state = now.State;
         var isStreamed = state.Zabbix.Source?.Facts.Value is { IsStreaming: true };
         return state.Primary is null && now.IsLeaderSilent && isStreamed && now.WriteAge < s_writing
-            ? now.Scenario($"{state.Keys!.Leader} does not answer, but has just written", "not known", "not known") with
+            ? now.Scenario(
+                $"{state.Keys!.Leader} does not answer, but has just written", IfYouWait.Unknown, "not known") with
             {
-                Decision = "If this stays so, it still serves: repair the management host's route to it. "
+                Decision = "If this continues, it is still serving: repair the management host's route to it. "
                     + "Do not fail over.",
                 Next = NextCommand.Watch,
             }
@@ -189,14 +190,14 @@ public static class JudgeScenario
             return null;
         }
 
-        var title = $"{state.Primary} accepts no commit: there is no synchronous standby";
+        var title = $"{state.Primary} cannot commit transactions: there is no synchronous standby";
         return now.Scenario(title, "commits resume when a standby is back", "nothing: nothing is committed") with
         {
             Since = now.LastWrite,
             Cause = Causes.OfAll(state, NodeRole.Postgres),
             Decision = "Bring a standby back, or accept commits without one.",
             Next = remedy,
-            Note = "From then on, what is committed is lost if the primary is lost before a standby is back.",
+            Note = "From then on, new commits are lost if the primary is lost before a standby is back.",
         };
     }
 
@@ -221,14 +222,15 @@ public static class JudgeScenario
         }
 
         // A primary at that site cannot renew its lock, and failsafe mode needs the servers of the other sites too.
-        var (primary, alone) = (now.State.Primary, $"site {site} joins by itself when the link is back");
+        var (primary, alone) = (now.State.Primary, $"site {site} rejoins by itself when the network link is back");
         if (primary?.Node.Site == site && now.Candidate is { } candidate && now.State.Patroni is { Paused: false })
         {
             var then = candidate.Obstacle is null ? $"promotes {candidate.Next}" : "may promote no other server";
             alone = $"Patroni stops {primary} within seconds, and {then}; {alone}";
         }
 
-        return now.Scenario($"Site {site} is cut off from the others; {primary} serves", alone, now.LossNow()) with
+        var title = $"Site {site} is cut off from the others; {primary} is the primary";
+        return now.Scenario(title, alone, now.LossNow()) with
         {
             Decision = $"Repair the network link to site {site}.",
             Next = NextCommand.Watch,
@@ -239,10 +241,11 @@ public static class JudgeScenario
     private static ScenarioDraft? NoFreeConnection(Situation now) =>
         now.State.Primary is not { Facts.Value.IsFull: true } primary
             ? null
-            : now.Scenario($"PostgreSQL on {primary} accepts no new connection", "nothing", now.LossNow()) with
+            : now.Scenario(
+                $"PostgreSQL on {primary} accepts no new connections", IfYouWait.NoRecovery, now.LossNow()) with
             {
-                Cause = "max_connections is used up, apart from the reserved connections",
-                Decision = "Find in pg_stat_activity who holds them. End those sessions, or raise max_connections.",
+                Cause = "max_connections is exhausted, apart from the reserved connections",
+                Decision = "Check in pg_stat_activity who holds them. End those sessions, or raise max_connections.",
                 Next = NextCommand.Readiness("zabbix.database-path"),
             };
 
@@ -252,7 +255,7 @@ public static class JudgeScenario
         var state = now.State;
         if (state.Primary is null)
         {
-            return now.Scenario("No primary is known", "not known", "not known") with
+            return now.Scenario("No primary is known", IfYouWait.Unknown, "not known") with
             {
                 Next = NextCommand.TestTopology,
             };
@@ -274,7 +277,7 @@ public static class JudgeScenario
         if (unread.OfType<DrException>().FirstOrDefault() is { } failure)
         {
             var isLate = failure.Kind == DrErrorKind.Timeout;
-            return Unknown(isLate ? "An answer is late" : "A part cannot be read", failure.Finding) with
+            return Unknown(isLate ? "An answer is late" : "A component cannot be read", failure.Finding) with
             {
                 Decision = failure.Remedy,
                 Next = isLate ? NextCommand.AskAgain : NextCommand.TestTopology,
@@ -292,14 +295,15 @@ public static class JudgeScenario
             };
 
         ScenarioDraft Unknown(string what, string cause) =>
-            now.Scenario($"{what}, so it is not known whether everything runs", "not known", now.LossNow()) with
+            now.Scenario(
+                $"{what}, so it is not known whether everything is running", IfYouWait.Unknown, now.LossNow()) with
             {
                 Cause = cause,
             };
     }
 
     private static ScenarioDraft Healthy(Situation now) =>
-        now.Scenario("Everything runs", "nothing has to happen", now.LossNow()) with
+        now.Scenario("Everything is running", "nothing needs to be recovered", now.LossNow()) with
         {
             IsHealthy = true,
             Note = OutsideTopology.DescribeAccepted(now.State) + LostZabbix.NoteOnHistory(now.State)
@@ -319,7 +323,7 @@ public static class JudgeScenario
             server => state.Nodes.FirstOrDefault(node => node.Name == state.Zabbix.NodeOf(server))?.Site);
         return sites[ZabbixHaStatus.Active].Any(other => other is not null && other != site)
             && sites[ZabbixHaStatus.Standby].Contains(site)
-            ? "The active Zabbix server is at another site than the primary: "
+            ? "The active Zabbix server is at a different site from the primary: "
                 + $"{new CmdletCall("Invoke-DrSwitchback").On(site)} moves it there. "
             : null;
     }

@@ -21,7 +21,7 @@ internal static class LaterArchive
             return null;
         }
 
-        var faster = server.WasPrimary ? "" : $" To be back sooner, without those commits, run {scenario.Next}.";
+        var faster = server.WasPrimary ? "" : $" To recover sooner, without those commits, run {scenario.Next}.";
         scenario = scenario with
         {
             Loses = "what was not archived; the old data is kept",

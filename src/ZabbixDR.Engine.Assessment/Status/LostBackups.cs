@@ -22,7 +22,8 @@ internal static class LostBackups
     /// </summary>
     public static ScenarioDraft? HoldUpStandby(Situation now) =>
         now.State is { Primary: not null, Readings.WaitForArchive: [var standby, ..] }
-            ? now.Scenario($"The standby {standby} waits for {Unread(now.State)}", "nothing", now.LossNow()) with
+            ? now.Scenario(
+                $"The standby {standby} waits for {Unread(now.State)}", IfYouWait.NoRecovery, now.LossNow()) with
             {
                 Decision = Replace(now.State),
                 Next = s_diagnose,
@@ -31,10 +32,10 @@ internal static class LostBackups
 
     private static string Loss(Situation now) => now.State.Readings.Storage.Value is { IsLostWithHost: true }
         ? now.LossNow()
-        : $"with {now.Wording.AllServers}, all that the repository does not have";
+        : $"with {now.Wording.AllServers}, everything that is not in the repository";
 
     private static ScenarioDraft? Stopped(Situation now) =>
-        StoppedPgBackRest.Before(now.State, now.Scenario("", "nothing", Loss(now)));
+        StoppedPgBackRest.Before(now.State, now.Scenario("", IfYouWait.NoRecovery, Loss(now)));
 
     /// <summary>
     /// The stanza has not followed a major upgrade, or the return from one. This comes before the standbys: Patroni
@@ -52,11 +53,11 @@ internal static class LostBackups
             .Select(history => history.MaxBy(one => one.Id)!);
         return newest.All(one => one.SystemIdentifier == status.SystemIdentifier)
             ? null
-            : now.Scenario("The repository belongs to another database", "nothing", Loss(now)) with
+            : now.Scenario("The repository belongs to another database", IfYouWait.NoRecovery, Loss(now)) with
             {
                 Cause = NameCause(state, primary, DescribeStatus.BackupFailure(state)),
                 Decision = "Make sure that PostgreSQL was upgraded, and that this is its repository. Add -Force if "
-                    + "it has backups of an earlier attempt at the same upgrade: they then expire by the retention.",
+                    + "it has backups of an earlier attempt at the same upgrade: retention then expires them.",
                 Next = new CmdletCall("Initialize-PgBackRestStanza").With("Upgrade"),
             };
     }
@@ -77,7 +78,7 @@ internal static class LostBackups
         if (primary.Facts.Value is not { } facts)
         {
             var why = primary.Facts.Unknown?.Message;
-            return Of($"PostgreSQL on {primary} cannot be asked", why, NextCommand.TestTopology);
+            return Of($"PostgreSQL on {primary} cannot be queried", why, NextCommand.TestTopology);
         }
 
         var failure = DescribeStatus.BackupFailure(state);
@@ -104,7 +105,7 @@ internal static class LostBackups
                 new CmdletCall("Initialize-PgBackRestStanza")),
             { IsFailing: false } when failure is { Kind: DrErrorKind.Timeout } => Of(
                 $"There is no answer from {Unread(state)} yet: it is late, so it is not known whether it works",
-                $"If this lasts: {Replace(state)}",
+                $"If this persists: {Replace(state)}",
                 s_diagnose),
             _ when failure is { Kind: DrErrorKind.Timeout or DrErrorKind.Unreachable } =>
                 Of($"There is no answer from {Unread(state)}", Replace(state), s_diagnose),
@@ -113,7 +114,7 @@ internal static class LostBackups
                 Of($"{primary} fails to archive its WAL", ArchiverRemedy(state, primary), s_diagnose),
             { ArchiveLibrary: null, ArchiveCommand: null or "true" or "/bin/true" or "/usr/bin/true" or ":" } => Of(
                 "WAL is not archived: archive_command does nothing",
-                "Make sure that the work for which it was turned off is over.",
+                "Make sure that the maintenance for which it was turned off has finished.",
                 new CmdletCall("Enable-PgWalArchiving")),
             { OldestWaiting: var age } when age > s_overdue =>
                 Of($"{primary} has not archived its WAL for {Ages.Text(age.Value)}", "Find the cause.", s_diagnose),
@@ -143,7 +144,7 @@ internal static class LostBackups
             ClockSkew.NewestFirst(sets, set => set.StoppedAt, state.PrimaryTime).First();
 
         ScenarioDraft Of(string title, string? decision, AdvisedCommand next) =>
-            now.Scenario(title, "nothing", Loss(now)) with
+            now.Scenario(title, IfYouWait.NoRecovery, Loss(now)) with
             {
                 Cause = NameCause(state, primary, DescribeStatus.BackupFailure(state)),
                 Decision = decision,
@@ -170,7 +171,7 @@ internal static class LostBackups
             { Kind: FaultKind.DiskFull } =>
                 "Free disk space in the repository, or enlarge it. Never delete files in pg_wal.",
             { Line: var line } when line.Contains("stop file exists", StringComparison.Ordinal) =>
-                "Run pgbackrest start where it is still stopped. PostgreSQL then tries again within a minute.",
+                "Run pgbackrest start where it is still stopped. PostgreSQL then retries within a minute.",
             var error => Causes.RemedyOf(error?.Kind, primary.Name) ?? "Correct the cause.",
         };
 

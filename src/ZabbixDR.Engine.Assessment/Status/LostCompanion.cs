@@ -36,10 +36,10 @@ internal static class LostCompanion
         var node = now.State.Nodes.FirstOrDefault(one =>
             HostServices.HasNoServer(one.Node.Roles) && one.Companions.Value is { Services: [], Archive: null });
         var title = $"{node} runs no known service and has no archive here, so it is not known whether it is empty";
-        return node is null ? null : now.Scenario(title, "not known", now.LossNow()) with
+        return node is null ? null : now.Scenario(title, IfYouWait.Unknown, now.LossNow()) with
         {
             Decision = now.State.Topology.Configuration is null
-                ? $"Check the services on {node}. Then add the section configuration to the topology file, connect "
+                ? $"Check the services on {node}. Then add the configuration section to the topology file, connect "
                     + "again, and run Backup-DrConfiguration."
                 : $"Check the services on {node}, and that this account can read configuration.directory and "
                     + "configuration.key. If there is no archive yet, make one with Backup-DrConfiguration.",
@@ -70,8 +70,8 @@ internal static class LostCompanion
             return null;
         }
 
-        var what = service.IsLooping ? "keeps restarting" : "does not run";
-        var scenario = now.Scenario($"{service.Unit} on {node} {what}", "nothing", now.LossNow()) with
+        var what = service.IsLooping ? "keeps restarting" : "is not running";
+        var scenario = now.Scenario($"{service.Unit} on {node} {what}", IfYouWait.NoRecovery, now.LossNow()) with
         {
             Cause = Causes.Join(Causes.OfDisk(now.State, node.Name), Causes.Of(node.Name, service)),
             Note = $"If {node} no longer needs it, disable the unit, and run {LostServices.Accept([node.Name])}.",
@@ -89,9 +89,10 @@ internal static class LostCompanion
 
         var repair = LayoutAdvice.RepairOf(now.State.Topology, [node.Name]);
         var units = string.Join(", ", node.Companions.Value!.LostWithoutArchive);
-        return now.Scenario($"{node} has lost {units}, and no archive here has them", "nothing", now.LossNow()) with
+        var title = $"{node} has lost {units}, and no archive here has them";
+        return now.Scenario(title, IfYouWait.NoRecovery, now.LossNow()) with
         {
-            Decision = $"Find an older copy, and give its Location to -ArchivePath of {repair}. "
+            Decision = $"Find an older copy, and pass its Location to -ArchivePath of {repair}. "
                 + "Or set the services up by hand.",
             Next = s_listArchives,
             Note = IfRemoved([node]),

@@ -25,13 +25,13 @@ internal static class LostData
 
         var silent = state.Servers.Where(server => !state.Answers(server.Name)).ToList();
         var loss = state.Backups.Value?.LastResortOf(null) is { } kept ? LossAfter(kept) : "what was not archived";
-        var scenario = now.Scenario("No PostgreSQL server is left", "nothing", loss) with
+        var scenario = now.Scenario("No PostgreSQL server is left", IfYouWait.NoRecovery, loss) with
         {
             Scenario = FailureScenario.FullRebuild,
             Since = now.LastLifeOfSilent,
             Decision = now.Silent.Count == 0
                 ? null
-                : $"Switch on what still has its disks, and replace the rest: {string.Join(", ", now.Silent)}.",
+                : $"Power on the hosts with intact disks, and replace the rest: {string.Join(", ", now.Silent)}.",
             Note = silent.Count == 0 ? null : $"Nothing is lost if {string.Join(" and ", silent)} can be started.",
         };
         var (configured, fenced) = (state.Servers.Except(silent).Where(IsConfigured).ToList(), now.Fenced.ToList());
@@ -39,7 +39,7 @@ internal static class LostData
             data => data is { Kind: LeftDataKind.Outdated or LeftDataKind.HalfRestored })?.Run.Plan;
         if (state.Etcd.HasQuorum is not true || state.Keys?.SystemIdentifier is null)
         {
-            var smaller = "To go on without a host, take it out of the topology file, and connect again.";
+            var smaller = "To continue without a host, remove it from the topology file, and connect again.";
             var note = state.Leftovers.Blocks is [] || fenced is [] ? scenario.Note : smaller;
 
             // Without its parameters, a rebuild would pass its target, or meet the same damage again.
@@ -53,7 +53,7 @@ internal static class LostData
 
         // etcd still has Patroni's keys, so only the database is recovered.
         var isAnyOn = silent.Count < state.Servers.Count;
-        var off = $"Switch on what still has its disks, and keep the rest off: {string.Join(", ", now.Silent)}.";
+        var off = $"Power on the hosts with intact disks, and keep the rest off: {string.Join(", ", now.Silent)}.";
         scenario = isAnyOn && fenced.Count > 0 ? scenario with { Decision = off } : scenario;
         var unconfigured = state.Servers.Except(configured).Except(isAnyOn ? silent : []).ToList();
         if (unconfigured.Count > 0)
@@ -63,12 +63,12 @@ internal static class LostData
 
         return scenario with
         {
-            Title = outdated is null ? scenario.Title : "No PostgreSQL server has data that may lead",
+            Title = outdated is null ? scenario.Title : "No PostgreSQL server has data that is fit for a primary",
             Next = NextCommand.RecoverLatest(configured[0].Name, fenced),
             Note = outdated is null
                 ? scenario.Note
                 : $"Run {outdated.Id} was to \"{outdated.Title}\". If its new timeline was not archived, -Latest "
-                    + "brings back the data from before that run. To be sure, give that target instead.",
+                    + "brings back the data from before that run. To be sure, specify that target instead.",
         };
 
         bool IsConfigured(ServerReading server) =>

@@ -22,7 +22,7 @@ internal static class LostEtcdData
         var title = now.State.Primary is null
             ? "The database has no primary: etcd refuses Patroni's login"
             : "etcd refuses Patroni's login";
-        var alone = "nothing: Patroni can neither fail over nor start again";
+        var alone = "no automatic recovery: Patroni can neither fail over nor restart";
         return WithLeader(now, now.Scenario(title, alone, now.LossOfRepair) with
         {
             Cause = Causes.Join(refusals),
@@ -58,9 +58,9 @@ internal static class LostEtcdData
     // The leader writes a missing key again in its next loop (ha.py, _run_cycle), unless etcd refuses that.
     public static ScenarioDraft? KeysMissing(Situation now) =>
         now.State is { Primary: not null, Etcd.HasQuorum: true, Keys: { SystemIdentifier: null } }
-            ? now.Scenario("etcd lacks Patroni's key initialize", "Patroni tries to write it", now.LossNow()) with
+            ? now.Scenario("etcd lacks Patroni's initialize key", "Patroni tries to write the key", now.LossNow()) with
             {
-                Decision = "If this lasts, check patroni.namespace in the topology, and the privileges of Patroni's "
+                Decision = "If this persists, check patroni.namespace in the topology, and the privileges of Patroni's "
                     + "user in etcd.",
                 Next = NextCommand.TestTopology,
                 Note = "Restore-EtcdSnapshot -Fresh brings back lost users and keys.",

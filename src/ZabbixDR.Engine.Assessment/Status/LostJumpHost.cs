@@ -13,11 +13,11 @@ internal static class LostJumpHost
     {
         var hidden = Hidden(now);
         var title = $"The jump host {hidden.FirstOrDefault()?.DeadJumpHost} does not answer";
-        return hidden.Count == 0 ? null : now.Scenario(title, "not known", "not known") with
+        return hidden.Count == 0 ? null : now.Scenario(title, IfYouWait.Unknown, "not known") with
         {
             Cause = hidden[0].Reason,
             Decision = "Repair the jump host or the route to it, or name another one with ProxyJump in ssh_config and "
-                + "run Connect-DrDeployment again. Do not fail over: the nodes behind it may still serve.",
+                + "run Connect-DrDeployment again. Do not fail over: the nodes behind it may still be serving.",
             Next = NextCommand.ListNodeFailures,
         };
     }

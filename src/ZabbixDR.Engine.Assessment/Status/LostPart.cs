@@ -44,7 +44,7 @@ internal static class LostPart
             return null;
         }
 
-        var scenario = Of(now, $"{node} does not let us in over SSH") with
+        var scenario = Of(now, $"{node} does not accept the SSH login") with
         {
             Scenario = node.Node.Roles.Contains(NodeRole.ZabbixServer) ? FailureScenario.ServerFailure : null,
             Decision = "Get access to it.",
@@ -55,9 +55,9 @@ internal static class LostPart
         {
             return scenario with
             {
-                Title = $"The answer of {node} over SSH is late, so it is not known whether it works",
+                Title = $"The answer from {node} over SSH is late, so it is not known whether it works",
                 Scenario = null,
-                Decision = "If this lasts, check the load of the host, and the network link to it.",
+                Decision = "If this persists, check the load on the host, and the network link to it.",
             };
         }
 
@@ -70,11 +70,11 @@ internal static class LostPart
                 : null,
             Since = now.LastLifeOfSilent,
             Alone = isLeftOut
-                ? $"nothing: a recovery has left {node} out of etcd"
-                : $"when {node} is on again, it joins by itself, unless a run has blocked its services",
+                ? $"{node} does not rejoin by itself: a recovery has left it out of etcd"
+                : $"when {node} is powered on again, it rejoins by itself, unless a run has blocked its services",
             Decision = isLeftOut && now.State.Etcd.IsOldMajorityAway
-                ? "Switch the old members on one at a time, and stop etcd on each before the next. Or replace them."
-                : "Switch the host on, or replace it.",
+                ? "Power on the old members one at a time, and stop etcd on each before the next. Or replace them."
+                : "Power on the host, or replace it.",
             Note = $"On a new host, run {NextCommand.Rebuild(now.State, [node])}.",
         };
     }
@@ -130,7 +130,7 @@ internal static class LostPart
         var servers = state.Servers.OrderBy(server => server != state.Primary);
         var stopped = First(servers, server => state.MemberOf(server) switch
         {
-            { IsAnswering: true, Host: null } when server == state.Primary => Silent(server, "does not reach etcd"),
+            { IsAnswering: true, Host: null } when server == state.Primary => Silent(server, "cannot reach etcd"),
             { IsAnswering: true } => null,
             _ when UnsupportedLayout.OfServer(server) is not null => Silent(server, "belongs to another cluster"),
             _ => LostService.Late(now, server.Name, NodeRole.Postgres) ?? Silent(server, "does not answer"),
@@ -153,12 +153,13 @@ internal static class LostPart
                 .. now.State.Servers.Where(server => server.Facts.Unknown?.Id == PostgresErrors.NotRunningId)
                     .Select(server => $"PostgreSQL on the standby {server} is stopped, and Patroni does not start it"),
             ]),
-            Alone = "nothing: no standby takes over if the primary is lost",
-            Decision = "Make sure that the maintenance is over.",
+            Alone = "no automatic failover: no standby takes over if the primary is lost",
+            Decision = "Make sure that the maintenance has finished.",
             Next = new CmdletCall("Resume-PatroniCluster"),
         };
 
-    private static ScenarioDraft Of(Situation now, string title) => now.Scenario(title, "nothing", now.LossNow());
+    private static ScenarioDraft Of(Situation now, string title) =>
+        now.Scenario(title, IfYouWait.NoRecovery, now.LossNow());
 
     private static ScenarioDraft? First<T>(IEnumerable<T> things, Func<T, ScenarioDraft?> judge) =>
         things.Select(judge).FirstOrDefault(found => found is not null);

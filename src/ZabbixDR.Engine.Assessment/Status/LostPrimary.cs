@@ -14,7 +14,7 @@ internal static class LostPrimary
         var cutOff = now.CutOffSite is { } site ? $", and site {site} is cut off" : "";
         return state.Primary is not null || now.Servers.Count == 0
             ? null
-            : Judge(now, now.Scenario($"The database has no primary{cutOff}", "nothing", "") with
+            : Judge(now, now.Scenario($"The database has no primary{cutOff}", IfYouWait.NoRecovery, "") with
             {
                 Scenario = state.Patroni?.SynchronousMode is PatroniSynchronousMode.Off
                     ? FailureScenario.DatabaseFailoverAsync
@@ -60,7 +60,7 @@ internal static class LostPrimary
         return candidate.Obstacle is { Kind: ObstacleKind.Faulty } fault
             ? scenario with
             {
-                Alone = $"nothing: Patroni cannot promote {next}, since {fault.Reason}",
+                Alone = $"no automatic failover: Patroni cannot promote {next}, since {fault.Reason}",
                 Decision = fault.Remedy,
                 Next = NextCommand.Watch,
             }
@@ -85,8 +85,9 @@ internal static class LostPrimary
         {
             return scenario with
             {
-                Alone = $"nothing: Patroni is paused. If {silent} is only cut off, it still accepts writes",
-                Decision = $"Switch {silent} on again, or make sure that it stays off: cut its power or its network.",
+                Alone = "no automatic failover: Patroni is paused. "
+                    + $"If {silent} is only cut off, it still accepts writes",
+                Decision = $"Power on {silent} again, or make sure that it stays off: cut its power or its network.",
                 Next = NextCommand.Failover(candidate, now.Fenced),
                 Note = NoteOn(candidate),
             };
@@ -96,7 +97,7 @@ internal static class LostPrimary
         {
             return scenario with
             {
-                Alone = "nothing: Patroni is paused and promotes no server",
+                Alone = "no automatic failover: Patroni is paused and promotes no server",
                 Next = new CmdletCall("Resume-PatroniCluster"),
             };
         }
@@ -124,7 +125,7 @@ internal static class LostPrimary
             {
                 Note = other is null || other.Has(ObstacleKind.NotRunning) || other.Has(ObstacleKind.Faulty)
                     ? NoteOn(candidate)
-                    : $"To go on without {next}, run {NextCommand.Failover(other, [])}. "
+                    : $"To continue without {next}, run {NextCommand.Failover(other, [])}. "
                         + $"It loses {other.Loss.InSentence}.",
             };
         }
@@ -132,8 +133,8 @@ internal static class LostPrimary
         scenario = scenario with
         {
             Alone = obstacle is null
-                ? $"nothing more: Patroni should have promoted {next} by now"
-                : $"nothing: Patroni does not promote {next}, since {obstacle.Reason}",
+                ? $"no automatic failover is expected any more: Patroni should have promoted {next} by now"
+                : $"no automatic failover: Patroni does not promote {next}, since {obstacle.Reason}",
             Decision = candidate.NeedsForce ? $"Bring the last primary back, or continue with {next}." : null,
             Next = NextCommand.Failover(candidate, []),
             Note = NoteOn(candidate),
@@ -156,8 +157,8 @@ internal static class LostPrimary
         {
             Title = $"{scenario.Title}; {next} waits for {repositories}",
             Alone = next.Facts.Value is { } facts && !RestoreCommand.CanHang(facts.RestoreCommand)
-                ? $"its restore_command times out after {Ages.Text(RestoreCommand.TimeLimit)}"
-                : "nothing: its restore_command waits for the storage, and PostgreSQL is not promoted before it ends",
+                ? $"the restore_command of {next} times out after {Ages.Text(RestoreCommand.TimeLimit)}"
+                : "no automatic failover: PostgreSQL is not promoted while its restore_command waits for the storage",
             Decision = candidate.NeedsForce ? $"Bring the storage back, or continue with {next}." : null,
             Next = NextCommand.Failover(candidate, []),
             Note = NoteOn(candidate),
@@ -186,7 +187,7 @@ internal static class LostPrimary
             : LostService.Of(now, leader.Name, NodeRole.Postgres, scenario with
             {
                 Title = $"{scenario.Title}: PostgreSQL on {leader} does not start",
-                Alone = "Patroni tries to start it, and gives the leader lock up after primary_start_timeout",
+                Alone = "Patroni tries to start PostgreSQL, and releases the leader lock after primary_start_timeout",
                 Loses = WalFinding.Join(NewestData.Differences(state, leader.Name)) is { } why
                     ? $"not known: {why}"
                     : now.LossUnlessItStarts(leader),
@@ -264,7 +265,7 @@ internal static class LostPrimary
             Note = $"Only if the data of every server is damaged, run {restore}.",
         };
         return services.Exists(one => one?.Error.Value is { IsUnread: true }) && !StartingServer.IsMoving(state, next)
-            ? scenario with { Alone = "not known", Decision = "Read the lines in Cause, and correct what they name." }
+            ? scenario with { Alone = IfYouWait.Unknown, Decision = "Read the lines in Cause, and fix those errors." }
             : scenario;
     }
 
@@ -273,12 +274,12 @@ internal static class LostPrimary
         var silent = now.SilentServers;
         var other = silent.Count == 0
             ? "If it says that a timeline 'is not a child' of its history, use Remove-PgForeignTimeline."
-            : $"If {silent[0]} served last and can be started, start it instead: it has the newest data.";
+            : $"If {silent[0]} was the last primary and can be started, start it instead: it has the newest data.";
         scenario = scenario with
         {
             Scenario = now.LostSites.Count > 0 ? scenario.Scenario : FailureScenario.DatabaseCorruption,
             Title = now.LostSites.Count > 0
-                ? $"{scenario.Title}, and PostgreSQL on {next} does not get beyond its start"
+                ? $"{scenario.Title}, and PostgreSQL on {next} does not finish starting"
                 : "No PostgreSQL server can start",
             Loses = "what was not archived yet; the old data is kept",
             Decision = "Read PostgreSQL's log: a long recovery after a crash, a wrong setting or a full disk needs no "

@@ -46,9 +46,9 @@ internal static class LostQuorum
         {
             return LostEtcdData.WithLeader(now, scenario) with
             {
-                Decision = $"Switch on what still has its disks, and replace the rest: {off}.",
+                Decision = $"Power on the hosts with intact disks, and replace the rest: {off}.",
                 Next = NextCommand.ListNodes,
-                Note = "No member with data is left, and a new cluster needs all hosts of etcd and PostgreSQL.",
+                Note = "No member with data is left, and a new cluster needs all etcd and PostgreSQL hosts.",
             };
         }
 
@@ -66,7 +66,7 @@ internal static class LostQuorum
         {
             return scenario with
             {
-                Decision = off.Length == 0 ? null : $"Switch {off} on again, or make sure that they stay off.",
+                Decision = off.Length == 0 ? null : $"Power on {off} again, or make sure that they stay off.",
                 Next = NextCommand.RepairQuorum([.. silent, .. state.Etcd.UnknownMembers]),
             };
         }
@@ -88,7 +88,7 @@ internal static class LostQuorum
         var state = now.State;
         if (state.Primary is not { } primary)
         {
-            return "nothing: without a quorum, Patroni promotes no server";
+            return "no automatic failover: without a quorum, Patroni promotes no server";
         }
 
         // Failsafe mode asks the members of the key /failsafe. One that was lost earlier has left that key.
@@ -96,15 +96,16 @@ internal static class LostQuorum
         var reachesAll = state.Keys?.Failsafe is { } known
             ? known.Contains(state.MemberName(primary)) && known.All(answering.Contains)
             : (bool?)null;
-        var keeps = $"failsafe mode keeps {primary} the primary while it reaches each member that etcd knew last";
+        var keeps = $"failsafe mode keeps {primary} the primary while it reaches every member last known to etcd";
         return (state.Patroni?.FailsafeMode, reachesAll) switch
         {
-            _ when state.Patroni is { Paused: true } => $"nothing: Patroni is paused, and {primary} stays the primary",
-            _ when primary.Patroni.Status is null => $"not known: Patroni on {primary} does not answer",
-            (false, _) or (_, false) => $"Patroni stops {primary} within seconds, and nothing starts again",
+            _ when state.Patroni is { Paused: true } =>
+                $"nothing changes: Patroni is paused, and {primary} stays the primary",
+            _ when primary.Patroni.Status is null => $"{IfYouWait.Unknown}: Patroni on {primary} does not answer",
+            (false, _) or (_, false) => $"Patroni stops {primary} within seconds, and nothing restarts by itself",
             _ when primary.Patroni.Status.FailsafeModeIsActive => keeps,
             (true, _) when reachesAll is true || answering.Count == state.Servers.Count => keeps,
-            _ => $"not known yet: Patroni stops {primary} within seconds, unless failsafe mode keeps it",
+            _ => $"{IfYouWait.Unknown} yet: Patroni stops {primary} within seconds, unless failsafe mode prevents it",
         };
     }
 
@@ -125,12 +126,12 @@ internal static class LostQuorum
         }
 
         var title = "etcd answers the management host late or not at all, but it serves Patroni";
-        var scenario = now.Scenario(title, "nothing has to happen while Patroni reaches it", now.LossNow());
+        var scenario = now.Scenario(title, "nothing needs to be recovered while Patroni reaches etcd", now.LossNow());
         return scenario with
         {
             Cause = Causes.OfAll(state, NodeRole.Etcd),
             Evidence = [.. scenario.Evidence, $"Patroni on {primary} has reached etcd at {seen:u}"],
-            Decision = "If this lasts, check the load of etcd's hosts, and the way to their client port.",
+            Decision = "If this persists, check the load on etcd's hosts, and the network path to their client port.",
             Next = NextCommand.AskAgain,
         };
     }
@@ -143,7 +144,8 @@ internal static class LostQuorum
                 Title = $"etcd on {member} does not start: its data is damaged",
                 Cause = Causes.Of(now.State, member.Name, NodeRole.Etcd),
                 Next = new CmdletCall("Remove-EtcdMember").On(member.Name),
-                Note = "Repair-EtcdQuorum then adds it again, with a copy of the others' data. Its own is moved aside.",
+                Note = "Repair-EtcdQuorum then adds it again, with a copy of the others' data. Its own data "
+                    + "is moved aside.",
             }
             : LostService.Of(now, member.Name, NodeRole.Etcd, scenario);
 
@@ -158,10 +160,10 @@ internal static class LostQuorum
         }
 
         var title = $"etcd runs without {string.Join(", ", state.Etcd.LeftOut)}, which a repair has left out";
-        var scenario = now.Scenario(title, "nothing: they do not join by themselves", now.LossNow()) with
+        var scenario = now.Scenario(title, "the left-out members do not rejoin by themselves", now.LossNow()) with
         {
             Next = NextCommand.RepairQuorum([]),
-            Note = "It takes them back, one by one. Do not start etcd or Patroni at their site before that.",
+            Note = "The command adds them back one at a time. Do not start etcd or Patroni at their site before that.",
         };
         var cutOff = old.FindAll(member => state.Readings.CutOff.Contains(member.Name));
         if (cutOff.Find(one => state.Node(one.Name).Service(NodeRole.Etcd) is { IsStopped: false }) is { } running)
@@ -183,7 +185,7 @@ internal static class LostQuorum
         now.State.Etcd.Alarmed is not { } member ? null : scenario with
         {
             Title = $"etcd on {member.Name} has raised an alarm, and refuses writes",
-            Alone = "nothing: Patroni cannot fail over",
+            Alone = "no automatic recovery, and Patroni cannot fail over",
             Cause = Causes.Join(
                 $"the alarm is {string.Join(", ", member.Alarms)}",
                 member is { Alarms: [EtcdAlarm.NoSpace, ..], DbSize: { } size, Quota: { } quota }

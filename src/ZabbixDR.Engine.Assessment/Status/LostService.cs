@@ -36,12 +36,12 @@ internal static class LostService
             (_, null) => now.LossWhileHanging,
             _ => now.LossNow(),
         };
-        var scenario = now.Scenario($"{NameOf(now, node, service)} on {node} hangs", "nothing", loses) with
+        var scenario = now.Scenario($"{NameOf(now, node, service)} on {node} hangs", IfYouWait.NoRecovery, loses) with
         {
             Cause = Causes.Of(node.Name, service),
             Decision = "Make sure that nobody has suspended it on purpose.",
             Next = NextCommand.Systemctl(state, node.Name, service.Unit, "kill", signal),
-            Note = isReplaced ? $"{leader} leads, so this server must not go on where it was." : null,
+            Note = isReplaced ? $"{leader} is the leader, so this server must not resume where it left off." : null,
         };
         return state.Primary is null
             ? scenario with { Title = $"The database has no known primary: {scenario.Title}" }
@@ -54,7 +54,8 @@ internal static class LostService
         // Zabbix exits by design until its old report has expired, so LostZabbix judges a running one by its log.
         var (node, service) = AllServices(now.State).FirstOrDefault(one =>
             one.Service is { IsLooping: true } and not { Role: NodeRole.ZabbixServer, ActiveState: "active" });
-        var alone = "not known yet: systemd has just restarted it, and it counts as up once it keeps running";
+        var alone = $"{IfYouWait.Unknown} yet: systemd has just restarted the service, "
+            + "which counts as up once it keeps running";
         if (service is null)
         {
             return null;
@@ -132,7 +133,7 @@ internal static class LostService
             { ActiveState: "inactive" } => scenario with { Decision = remedy, Next = Systemctl("start") },
             { ActiveState: "deactivating", IsLooping: false } when remedy is null => scenario with
             {
-                Alone = $"{service.Unit} stops, at the latest when its TimeoutStopSec is over",
+                Alone = $"{service.Unit} stops, at the latest when its TimeoutStopSec expires",
                 Next = NextCommand.Watch,
             },
             { ActiveState: "failed" } => scenario with
@@ -145,7 +146,7 @@ internal static class LostService
             { Restarts: 0, Error.Value: not { Kind: FaultKind.SchemaNewer or FaultKind.SchemaOlder } }
                 when remedy is not null && service.Age < s_starting => Joining(node, scenario) with
                 {
-                    Alone = $"nothing, unless the cause is corrected already: {node} has just started",
+                    Alone = $"{IfYouWait.NoRecovery}, unless the cause is already fixed: {node} has just started",
                     Decision = $"If it does not recover: {remedy}",
                 },
             _ when remedy is not null => scenario with { Decision = remedy, Next = again },
@@ -156,7 +157,7 @@ internal static class LostService
             { ActiveState: "active" } when failure is { IsLate: true } => scenario with
             {
                 Title = $"{scenario.Title}: its answer is late",
-                Decision = $"{service.Unit} on {node} runs. Check the load of the host, and "
+                Decision = $"{service.Unit} on {node} is running. Check the load on the host, and "
                     + "whether a firewall has closed its port.",
                 Next = NextCommand.AskAgain,
             },
@@ -189,7 +190,7 @@ internal static class LostService
     /// <summary>A start is no evidence that it will succeed. So this promises nothing, and sets a limit.</summary>
     public static ScenarioDraft Joining(string node, ScenarioDraft scenario) => scenario with
     {
-        Alone = $"not known yet: {node} has just started, and should join within about a minute",
+        Alone = $"{IfYouWait.Unknown} yet: {node} has just started, and should join within about a minute",
         Decision = scenario.Cause is null ? scenario.Decision : "If it does not, correct the cause.",
         Next = NextCommand.Watch,
     };

@@ -16,7 +16,7 @@ internal static class LostSite
             return null;
         }
 
-        var scenario = now.Scenario($"Site {string.Join(", ", now.LostSites)} is lost", "nothing", "") with
+        var scenario = now.Scenario($"Site {string.Join(", ", now.LostSites)} is lost", IfYouWait.NoRecovery, "") with
         {
             Scenario = FailureScenario.SiteLoss,
             Since = now.LastLifeOfSilent ?? now.LastWrite,
@@ -54,7 +54,7 @@ internal static class LostSite
         };
         scenario = LostPrimary.FirstOfAll(now, candidate, scenario) ?? scenario with
         {
-            Decision = $"Switch site {lost} on again, or make sure that it stays off: cut its power or its network.",
+            Decision = $"Power on site {lost} again, or make sure that it stays off: cut its power or its network.",
             Next = NextCommand.Failover(candidate, [.. now.LostSites, .. fenced, .. state.Etcd.UnknownMembers]),
             Note = LostPrimary.NoteOn(candidate),
         };
@@ -65,7 +65,8 @@ internal static class LostSite
     {
         var site = now.LostSites[0];
         var rebuild = NextCommand.Rebuild(now.State, [.. now.Silent.Where(node => node.Site == site)]);
-        scenario = scenario with { Title = $"{scenario.Title}; {now.State.Primary} serves", Loses = now.LossNow() };
+        var title = $"{scenario.Title}; {now.State.Primary} is the primary";
+        scenario = scenario with { Title = title, Loses = now.LossNow() };
         if (RepositoryRules.Unread(now.State).ToList() is [_, ..] unread)
         {
             var text = $"{RepositoryRules.Names(unread)} could not be read: see Test-DrReadiness archiver.*";
@@ -75,8 +76,9 @@ internal static class LostSite
         return now.State.Etcd.IsOldMajorityAway
             ? scenario with
             {
-                Alone = "nothing. Do not start its hosts as they are: without a network link to this site, their etcd "
-                    + "has a majority, and Patroni promotes a second primary (split brain)",
+                Alone = "the lost site does not recover by itself. Do not start its hosts as they are: without a "
+                    + "network link to this site, their etcd has a majority, and Patroni promotes a second "
+                    + "primary (split brain)",
                 Decision = "Start its etcd hosts one at a time, and stop etcd on each before you start the next. "
                     + "Or replace its hosts.",
                 Next = NextCommand.RepairQuorum([]),
@@ -84,8 +86,8 @@ internal static class LostSite
             }
             : scenario with
             {
-                Alone = "if its hosts come back, they rejoin by themselves within some minutes",
-                Decision = "Switch its hosts on, or replace them.",
+                Alone = "if the site's hosts come back, they rejoin by themselves within a few minutes",
+                Decision = "Power on its hosts, or replace them.",
                 Next = rebuild,
                 Note = "The command is for new hosts only.",
             };

@@ -19,7 +19,7 @@ internal static class LostStandby
             return WhileFollowing(now, server, member);
         }
 
-        var what = member.Host is null ? "is not registered in etcd by its Patroni" : "does not follow";
+        var what = member.Host is null ? "is not registered in etcd by its Patroni" : "is not replicating";
         var scenario = Of(now, $"The standby {server} {what}") with
         {
             Cause = Causes.Of(state, server.Name, NodeRole.Postgres),
@@ -50,8 +50,8 @@ internal static class LostStandby
         {
             return scenario with
             {
-                Alone = $"nothing, unless Patroni rewinds {server} or the archive has the WAL that it lacks",
-                Decision = "Ask again in a minute. If the error is still there, the standby needs a rebuild.",
+                Alone = $"{server} does not recover, unless Patroni rewinds it or the archive has the WAL it lacks",
+                Decision = "Check again in a minute. If the error is still there, the standby needs a rebuild.",
             };
         }
 
@@ -105,10 +105,10 @@ internal static class LostStandby
         {
             var postgres = now.State.Topology.Postgres!;
             var resume = new Psql(postgres, "SELECT pg_wal_replay_resume()").ByHand;
-            return Of(now, $"The standby {server} does not follow") with
+            return Of(now, $"The standby {server} is not replicating") with
             {
-                Cause = "its replay of WAL is paused",
-                Decision = "Make sure that the work for which it was paused is over.",
+                Cause = "its WAL replay is paused",
+                Decision = "Make sure that the maintenance for which it was paused has finished.",
                 Next = NextCommand.Sudo(now.State, server.Name, ["-u", postgres.User, .. resume]),
             };
         }
@@ -130,9 +130,9 @@ internal static class LostStandby
         {
             return scenario with
             {
-                Decision = $"Remove the tag nofailover on {primary}, and reload Patroni. With it, Patroni 4 makes no "
+                Decision = $"Remove the nofailover tag on {primary}, and reload Patroni. With it, Patroni 4 creates no "
                     + "replication slots there, unless member_slots_ttl is 0.",
-                Note = $"If it still does not follow, run {reset}.",
+                Note = $"If it is still not replicating, run {reset}.",
             };
         }
 
@@ -140,7 +140,7 @@ internal static class LostStandby
         {
             return scenario with
             {
-                Decision = $"Read PostgreSQL's log on {server}. No rebuild helps against a divergent timeline.",
+                Decision = $"Read PostgreSQL's log on {server}. A rebuild does not fix a divergent timeline.",
                 Next = NextCommand.CheckTimeline,
                 Note = $"If the archive has none, run {reset}.",
             };
@@ -159,5 +159,6 @@ internal static class LostStandby
         };
     }
 
-    private static ScenarioDraft Of(Situation now, string title) => now.Scenario(title, "nothing", now.LossNow());
+    private static ScenarioDraft Of(Situation now, string title) =>
+        now.Scenario(title, IfYouWait.NoRecovery, now.LossNow());
 }

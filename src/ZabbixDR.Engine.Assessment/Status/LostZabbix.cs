@@ -86,7 +86,7 @@ internal static class LostZabbix
 
         if (primary.HaNodes.Unknown is { Kind: DrErrorKind.Timeout } late)
         {
-            return now.Late($"PostgreSQL on {primary}", late, "Zabbix runs");
+            return now.Late($"PostgreSQL on {primary}", late, "Zabbix is running");
         }
 
         if (primary.HaNodes.Value is null)
@@ -118,7 +118,7 @@ internal static class LostZabbix
         return Of(now, "No Zabbix server is active") with
         {
             Scenario = FailureScenario.ServerFailure,
-            Alone = "a standby takes over after the failover delay",
+            Alone = "a standby Zabbix server takes over after the failover delay",
             Next = NextCommand.Watch,
         };
     }
@@ -170,7 +170,7 @@ internal static class LostZabbix
         };
         var patroni = state.Node(primary).Service(NodeRole.Postgres);
         var rest = kind == FaultKind.Connection && patroni?.ClosedPort is { } shut
-            ? $"no load balancer can ask Patroni on {primary} whether it leads: {shut}"
+            ? $"no load balancer can ask Patroni on {primary} whether it is the leader: {shut}"
             : null;
         return OfReadOnly(state, server, scenario with { Cause = Causes.Join(scenario.Cause, rest ?? behind) });
     }
@@ -189,9 +189,9 @@ internal static class LostZabbix
         {
             return scenario with
             {
-                Alone = "nothing",
-                Decision = $"{primary} accepts writes. Unless a load balancer leads to a standby, PgBouncer on "
-                    + $"{primary} still reports the state before the promotion. Its restart ends its connections.",
+                Alone = IfYouWait.NoRecovery,
+                Decision = $"{primary} accepts writes. Unless a load balancer routes to a standby, PgBouncer on "
+                    + $"{primary} still reports the state from before the promotion. A restart closes its connections.",
                 Next = NextCommand.Systemctl(state, primary, pooler.Unit, "restart"),
             };
         }
@@ -223,7 +223,7 @@ internal static class LostZabbix
             NodeRole.ZabbixServer,
             Of(now, $"The Zabbix server on {node} crashes") with { Scenario = FailureScenario.ServerFailure });
         return StartRefusal(now.State, node.Name) is { } refusal
-            ? scenario with { Alone = "systemd starts it again", Note = refusal, Next = NextCommand.Watch }
+            ? scenario with { Alone = "systemd restarts the Zabbix server", Note = refusal, Next = NextCommand.Watch }
             : scenario;
     }
 
@@ -232,7 +232,7 @@ internal static class LostZabbix
     public static string? StartRefusal(DeploymentState state, string node) =>
         state.Zabbix.ReportOf(node) is { Status: not ZabbixHaStatus.Stopped, Age.Ticks: >= 0 } report
         && state.Zabbix.FailoverDelay - report.Age is { Ticks: > 0 } left
-            ? $"Zabbix refuses a start on {node} for another {Math.Ceiling(left.TotalSeconds):0} s, until its last "
+            ? $"Zabbix refuses to start on {node} for another {Math.Ceiling(left.TotalSeconds):0} s, until its last "
                 + "report is older than the failover delay."
             : null;
 
@@ -291,5 +291,6 @@ internal static class LostZabbix
         };
     }
 
-    private static ScenarioDraft Of(Situation now, string title) => now.Scenario(title, "nothing", now.LossNow());
+    private static ScenarioDraft Of(Situation now, string title) =>
+        now.Scenario(title, IfYouWait.NoRecovery, now.LossNow());
 }

@@ -16,8 +16,8 @@ internal static class OutsideTopology
     [
         ("cluster.primary", "No PostgreSQL server is known"),
         ("backup.exists", "There is no backup of the database"),
-        ("etcd.endpoints", "It is not known whether etcd runs"),
-        ("zabbix.servers", "It is not known whether Zabbix runs"),
+        ("etcd.endpoints", "It is not known whether etcd is running"),
+        ("zabbix.servers", "It is not known whether Zabbix is running"),
     ];
 
     /// <summary>The usual advice against a lost primary would be wrong in such a layout, accepted or not.</summary>
@@ -50,7 +50,7 @@ internal static class OutsideTopology
             { Topology.PgBackRest: null } => $"with {now.Wording.AllServers}, the whole database",
             _ => now.LossNow(),
         };
-        return now.Scenario(title, now.State.Primary is null ? "not known" : "nothing", loses) with
+        return now.Scenario(title, now.State.Primary is null ? IfYouWait.Unknown : IfYouWait.NoRecovery, loses) with
         {
             Cause = finding.Finding,
             Decision = finding.Remediation,

@@ -108,7 +108,7 @@ internal sealed class Partition(DeploymentState state, ReadinessEvidence evidenc
             [] => Outcome.Down("No Zabbix server is left.", StartOrRebuild(left)),
             [(_, (null, var why)), ..] =>
                 Outcome.Unknown($"It is not known whether Zabbix can continue: {why}.", Correct),
-            [(_, (false, var why)), ..] => Outcome.Down($"Zabbix does not reach {winners}: {why}.", Correct),
+            [(_, (false, var why)), ..] => Outcome.Down($"Zabbix cannot reach {winners}: {why}.", Correct),
             [var (name, _), ..] when name == active || database.Outage is null => Outcome.Untouched,
             [var (name, _), ..] => TakenOver(name, database.Outage.Value),
         };
@@ -194,7 +194,7 @@ internal sealed class Partition(DeploymentState state, ReadinessEvidence evidenc
         {
             var what = Patroni.Paused ? $"Commits on {Primary} wait for the lost standby" : $"Patroni stops {Primary}";
             var failover = Failover(FailoverCandidate.Of(state, Primary, [Primary]));
-            return Outcome.Down($"{what}, and nothing comes back by itself.", failover) with { LossBytes = 0 };
+            return Outcome.Down($"{what}, and nothing recovers by itself.", failover) with { LossBytes = 0 };
         }
 
         if (!isFailsafe && !Patroni.Paused && WithoutEtcd(Primary) is { } demoted)
@@ -206,7 +206,7 @@ internal sealed class Partition(DeploymentState state, ReadinessEvidence evidenc
         if (isFailsafe && !HasQuorum && closed is not null)
         {
             return Outcome.Unknown(
-                $"Failsafe mode keeps {Primary} only if the Patroni of {closed} lets it in.",
+                $"Failsafe mode keeps {Primary} only if Patroni on {closed} accepts its requests.",
                 $"Add {Primary.Node.Address} to restapi.allowlist on {closed}.");
         }
 
@@ -277,7 +277,7 @@ internal sealed class Partition(DeploymentState state, ReadinessEvidence evidenc
         {
             var why = candidate.Obstacle is { Reason: var reason }
                 ? $"Patroni does not promote {next}: {reason}."
-                : "Nobody is promoted.";
+                : "No server is promoted.";
             return Outcome.Down($"{why} {lost}", Failover(candidate)) with { LossBytes = loss.Bytes };
         }
 
@@ -320,14 +320,14 @@ internal sealed class Partition(DeploymentState state, ReadinessEvidence evidenc
 
         if (CommitLoss.OfSettings(state, Primary).IsPossible is true)
         {
-            var text = $"{outcome.Text} Only commits that wait for no standby succeed, as Zabbix's do.";
+            var text = $"{outcome.Text} Only commits that do not wait for a standby, such as Zabbix's, succeed.";
             return outcome with { Status = CheckStatus.Warn, Text = text, Command = command };
         }
 
         return outcome with
         {
             Status = CheckStatus.Fail,
-            Text = $"{outcome.Primary} is the primary, but it accepts no commit without a synchronous standby."
+            Text = $"{outcome.Primary} is the primary, but it cannot commit transactions without a synchronous standby."
                 + (outcome.Status == CheckStatus.Warn ? " The last commits can be lost." : ""),
             Outage = null,
             Command = command,

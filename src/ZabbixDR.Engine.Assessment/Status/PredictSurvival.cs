@@ -18,7 +18,7 @@ namespace ZabbixDR.Engine.Status;
 /// </checks>
 public static class PredictSurvival
 {
-    private const string AskScenario = "See Get-DrScenario, and repeat the test when the service runs again.";
+    private const string AskScenario = "See Get-DrScenario, and repeat the test when the service is running again.";
     private static readonly CheckStatus[] s_worstFirst =
         [CheckStatus.Fail, CheckStatus.Error, CheckStatus.Warn, CheckStatus.Pass];
 
@@ -188,11 +188,11 @@ public static class PredictSurvival
 
     private static string? WhyUnpredictable(DeploymentState state) => state switch
     {
-        { Primary: null } or { Etcd.HasQuorum: false } => "the service does not run completely",
+        { Primary: null } or { Etcd.HasQuorum: false } => "the service is not fully running",
         { Etcd.SecondCluster: [_, ..] } => "there are two etcd clusters",
         { Etcd.Alarmed: { } member } => $"etcd on {member.Name} has raised an alarm",
         { Etcd.HasQuorum: null } or { Etcd.Voters: null } => "etcd's members cannot be read",
-        { Primary.Facts.Value: null } => $"PostgreSQL on {state.Primary} cannot be asked",
+        { Primary.Facts.Value: null } => $"PostgreSQL on {state.Primary} cannot be queried",
         { Patroni: null or { Ttl: null } or { LoopWait: null } } => "Patroni's configuration cannot be read",
         _ when state.MemberOf(state.Primary) is not { IsAnswering: true } =>
             $"Patroni on {state.Primary} does not answer",

@@ -44,10 +44,10 @@ internal static class RefusedWork
         return Of(now, RefusalKind.Wraparound.Why) with
         {
             Cause = Causes.Join($"it accepts no writes at the {old}", Quote(logging)),
-            Alone = "nothing, unless autovacuum can finish",
+            Alone = $"{IfYouWait.NoRecovery}, unless autovacuum can finish",
             Decision = DatabaseAge.Remedy,
             Next = old.Database == Closed ? NextCommand.Readiness("cluster.wraparound") : Sql(now, database, "VACUUM"),
-            Note = $"{now.Wording.NoFailover}If VACUUM fails on a damaged table, that table must go first. Only "
+            Note = $"{now.Wording.NoFailover}If VACUUM fails on a damaged table, drop that table first. Only "
                 + $"single-user mode can drop it now: {now.Wording.StopAll} and use postgres --single.",
         };
     }
@@ -67,7 +67,7 @@ internal static class RefusedWork
         return Of(now, "it is set to read-only") with
         {
             Cause = Causes.Join($"{Name} is on {setting.Place}", logged),
-            Decision = "Make sure that the work for which it was set is over."
+            Decision = "Make sure that the maintenance for which it was set has finished."
                 + (setting.Target is "" ? $" Then remove it from {now.Wording.Settings}, or from that file." : ""),
             Next = setting.Target switch
             {
@@ -86,7 +86,7 @@ internal static class RefusedWork
             return null;
         }
 
-        var waits = $"a statement has waited {Ages.Text(holder.Wait)} for a lock of";
+        var waits = $"a statement has waited {Ages.Text(holder.Wait)} for a lock held by";
         return holder.Process == 0
             ? Of(now, "a prepared transaction holds a lock") with
             {
@@ -98,9 +98,10 @@ internal static class RefusedWork
             : Of(now, "another session holds a lock") with
             {
                 Cause = $"{waits} process {holder.Process} ({holder.Session})",
-                Alone = "nothing until that transaction ends",
+                Alone = "the lock is held until that transaction ends",
                 Loses = "what that session has not committed",
-                Decision = "See in pg_stat_activity what it does. Let it finish if it must, as an upgrade of Zabbix.",
+                Decision = "Check in pg_stat_activity what it is doing. Let it finish if it is important, "
+                    + "such as a Zabbix upgrade.",
                 Next = Sql(now, Psql.MaintenanceDatabase, $"SELECT pg_terminate_backend({holder.Process})"),
             };
     }
@@ -127,8 +128,8 @@ internal static class RefusedWork
             Next = node.Service(NodeRole.ZabbixServer)!.IsStopped && LostZabbix.StartRefusal(state, node.Name) is null
                 ? NextCommand.Systemctl(state, node.Name, "start", NodeRole.ZabbixServer)
                 : NextCommand.AskAgain,
-            Note = $"{(kind.IsReplicated ? now.Wording.NoFailover : "")}After the repair, the logged error counts for "
-                + "up to two more minutes.",
+            Note = $"{(kind.IsReplicated ? now.Wording.NoFailover : "")}After the repair, the logged error is still "
+                + "reported for up to two more minutes.",
         };
     }
 
@@ -148,7 +149,7 @@ internal static class RefusedWork
     }
 
     private static ScenarioDraft Of(Situation now, string why) => now.Scenario(
-        $"PostgreSQL on {now.State.Primary} refuses Zabbix's work: {why}",
-        "nothing",
+        $"PostgreSQL on {now.State.Primary} refuses Zabbix's queries: {why}",
+        IfYouWait.NoRecovery,
         "what Zabbix cannot store until the repair");
 }

@@ -107,7 +107,8 @@ internal class Situation
 
     /// <summary>The scenario for a late answer. A busy host or a slow link is as likely as a fault.</summary>
     public ScenarioDraft Late(string what, DrException late, string unknown = "it works") =>
-        Scenario($"The answer of {what} is late, so it is not known whether {unknown}", "not known", LossNow()) with
+        Scenario(
+            $"The answer from {what} is late, so it is not known whether {unknown}", IfYouWait.Unknown, LossNow()) with
         {
             Cause = late.Finding,
             Decision = late.Remedy,
@@ -133,7 +134,7 @@ internal class Situation
         var since = archiver is { IsFailing: false, LastArchivedTime: { } last }
             ? $" of the last {Ages.Text(archiver.ObservedAt - last)}"
             : " since the last archived WAL";
-        return $"the data{since} if {State.Primary} is lost: no standby follows";
+        return $"the data{since} if {State.Primary} is lost: no standby is replicating";
     }
 
     /// <summary>What is lost while Patroni tries to start a server. It may promote another one instead.</summary>

@@ -24,7 +24,7 @@ internal static class SplitBrain
             {
                 Loses = "nothing: the data is in PostgreSQL",
                 Next = NextCommand.Systemctl(state, stale, "stop", NodeRole.Etcd),
-                Note = $"{stale} has the cluster of a repair that a later one has replaced.",
+                Note = $"{stale} has the cluster from a repair that a later repair has superseded.",
             };
         }
 
@@ -33,7 +33,7 @@ internal static class SplitBrain
             return scenario with
             {
                 Loses = "what was written only on the side that you stop",
-                Decision = "Choose the side that continues: etcd does not tell. "
+                Decision = "Choose the side that continues: etcd does not show which. "
                     + "Stop Patroni and Zabbix on the other one"
                     + (rivals.Count == 0 ? "." : ", and etcd too."),
                 Next = NextCommand.Status,
@@ -62,7 +62,8 @@ internal static class SplitBrain
     {
         if (NewerTimeline.IsSuspected(now.State))
         {
-            return now.Scenario("The archive has a newer timeline than the primary", "nothing", "not known") with
+            const string Title = "The archive has a newer timeline than the primary";
+            return now.Scenario(Title, IfYouWait.NoRecovery, "not known") with
             {
                 Decision = "Find out who archives into this stanza. The archive could not be listed in time.",
                 Next = NextCommand.CheckTimeline,

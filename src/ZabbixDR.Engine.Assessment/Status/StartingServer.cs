@@ -47,10 +47,10 @@ internal static class StartingServer
         {
             Alone = service switch
             {
-                not { Progress: not null } => $"not known: the progress of {server} could not be read",
+                not { Progress: not null } => $"{IfYouWait.Unknown}: the progress of {server} could not be read",
                 { Error.Value: null } when state.MemberOf(server)?.State == PatroniState.CreatingReplica =>
-                    $"not known: {idle}, but pg_basebackup first waits for a checkpoint on the primary",
-                _ => $"probably nothing: {idle}",
+                    $"{IfYouWait.Unknown}: {idle}, but pg_basebackup first waits for a checkpoint on the primary",
+                _ => $"probably no recovery: {idle}",
             },
             Decision = scenario.Cause is null
                 ? $"Read the logs of Patroni and PostgreSQL on {server}: no cause is known."

@@ -14,7 +14,7 @@ internal static class StoppedPgBackRest
         {
             Title = Causes.Join(scenario.Title is "" ? null : scenario.Title, $"pgBackRest is stopped on {node}")!,
             Cause = Causes.Join(scenario.Cause, $"somebody ran pgbackrest stop on {node}: {file}"),
-            Decision = "Make sure that the work for which it was stopped is over.",
+            Decision = "Make sure that the maintenance for which it was stopped has finished.",
             Next = NextCommand.Sudo(state, node.Name, ["-u", file.User, .. file.Start]),
         };
     }

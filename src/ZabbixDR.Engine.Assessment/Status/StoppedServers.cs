@@ -27,11 +27,12 @@ internal static class StoppedServers
     public static ScenarioDraft? Late(Situation now) =>
         now.State is { Writers: [], Leftovers: { Servers: [], Failures: [{ IsLate: true } late, ..] } }
         && now.Servers.Count > 0
-            ? now.Scenario("The database has no primary, and its servers were not read in time", "not known", "") with
+            ? now.Scenario(
+                "The database has no primary, and its servers were not read in time", IfYouWait.Unknown, "") with
             {
                 Loses = "not known",
                 Cause = late.Finding,
-                Decision = "Start no Patroni before it is known which server has the newest data.",
+                Decision = "Do not start Patroni anywhere until you know which server has the newest data.",
                 Next = NextCommand.AskAgain,
             }
             : null;
@@ -51,7 +52,7 @@ internal static class StoppedServers
     }
 
     public static string DecideOn(IEnumerable<string> silent) =>
-        $"Switch {string.Join(", ", silent)} on again: it may have newer data. Or make sure that it stays off.";
+        $"Power on {string.Join(", ", silent)} again: it may have newer data. Or make sure that it stays off.";
 
     public static string ChooseData(string doubt, string chosen) =>
         $"Choose the server whose data the cluster keeps: {doubt}. Copy the data directories of the others first. "
@@ -71,13 +72,14 @@ internal static class StoppedServers
             (var found, _) => $"{found}; {unseen}",
         };
         var usual = now.Candidate is null ? null : LostSite.Judge(now) ?? LostPrimary.Judge(now);
-        var scenario = now.Scenario("The database has no primary", "nothing", loses);
+        var scenario = now.Scenario("The database has no primary", IfYouWait.NoRecovery, loses);
         scenario = LostService.Of(now, server.Name, NodeRole.Postgres, scenario with
         {
             Scenario = usual?.Scenario,
             Since = now.LastWrite,
             Evidence = [.. scenario.Evidence, .. state.Leftovers.Servers.Select(NewestData.Describe)],
-            Note = "Start no other Patroni before this one answers. If it cannot start, start that of another server.",
+            Note = "Start no other Patroni until this one answers. If it cannot start, start Patroni on "
+                + "another server.",
         });
         var choice = newest.Doubt is { } doubt ? ChooseData(doubt, server.Name) : null;
         var isBlocked = state.Leftovers.BlockOn(server.Name, NodeRole.Postgres) is not null;
@@ -108,7 +110,7 @@ internal static class StoppedServers
         {
             Since = now.LastWrite,
             Evidence = [.. scenario.Evidence, .. state.Leftovers.Servers.Select(NewestData.Describe)],
-            Note = $"Start or promote no other server meanwhile: {server.Name} has newer data.",
+            Note = $"Do not start or promote another server meanwhile: {server.Name} has newer data.",
         };
     }
 

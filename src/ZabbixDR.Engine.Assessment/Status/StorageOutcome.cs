@@ -32,8 +32,8 @@ internal sealed class StorageOutcome(DeploymentState state, Func<string, bool> i
     public string OutOfReach => (_outlive[false].Any(), _outlive.Count + _unshared.Count) switch
     {
         (false, _) => "",
-        (_, 1) => "All backups are out of reach, and no WAL is archived.",
-        _ => $"WAL accumulates, since {RepositoryRules.Names(_outlive[false])} is out of reach.",
+        (_, 1) => "All backups are unreachable, and no WAL is archived.",
+        _ => $"WAL accumulates, since {RepositoryRules.Names(_outlive[false])} is unreachable.",
     };
 
     private IEnumerable<string> Doubts
@@ -48,7 +48,7 @@ internal sealed class StorageOutcome(DeploymentState state, Func<string, bool> i
             if (_outlive[null].Any() && !_outlive[true].Any())
             {
                 var names = RepositoryRules.Names(_outlive[null]);
-                yield return $"The backups may be out of reach too: the topology gives {names} no site.";
+                yield return $"The backups may be unreachable too: the topology gives {names} no site.";
             }
         }
     }

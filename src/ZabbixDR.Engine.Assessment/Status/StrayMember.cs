@@ -20,11 +20,12 @@ internal static class StrayMember
         }
 
         var place = member?.Node ?? string.Join(", ", member?.PeerUrls ?? []);
-        return member is null ? null : now.Scenario($"etcd on {place} cannot join", "nothing", "nothing") with
+        var title = $"etcd on {place} cannot join";
+        return member is null ? null : now.Scenario(title, IfYouWait.NoRecovery, "nothing") with
         {
             Cause = cause,
             Next = new CmdletCall("Remove-EtcdMember").On(member.Node ?? member.Id),
-            Note = "The next command adds it again, with a copy of the others' data. Its own is moved aside.",
+            Note = "The next command adds it again, with a copy of the others' data. Its own data is moved aside.",
         };
     }
 

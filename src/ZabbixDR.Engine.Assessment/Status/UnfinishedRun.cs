@@ -20,7 +20,8 @@ internal static class UnfinishedRun
             return null;
         }
 
-        var scenario = now.Scenario("A recovery is not finished", "nothing, if the run has stopped", NothingChanges);
+        var scenario = now.Scenario(
+            "A recovery is not finished", "if the run has stopped, it does not resume by itself", NothingChanges);
         scenario = scenario with
         {
             Since = held.Since,
@@ -45,7 +46,7 @@ internal static class UnfinishedRun
         {
             Title = $"A run that has ended still holds the lock on {locked}",
             Cause = options.Obstacle,
-            Alone = "nothing: the lock keeps backups and recoveries out",
+            Alone = "the lock stays, and blocks backups and recoveries",
         };
     }
 
@@ -65,7 +66,7 @@ internal static class UnfinishedRun
             return scenario with
             {
                 Cause = state.Node(closed).Reason,
-                Decision = $"The run needs {closed}, which is on. Get access to it over SSH, or switch it off.",
+                Decision = $"The run needs {closed}, which is powered on. Get access to it over SSH, or power it off.",
                 Next = NextCommand.TestNode(closed),
             };
         }
@@ -76,7 +77,7 @@ internal static class UnfinishedRun
             return LostQuorum.Judge(now)! with { Evidence = scenario.Evidence };
         }
 
-        var mayWork = run.Status == DrRunStatus.Unfinished ? "Make sure that the run is not working any more." : null;
+        var mayWork = run.Status == DrRunStatus.Unfinished ? "Make sure that the run is no longer active." : null;
         if (choice.Action == RunAction.StartOver && options is { Instead.Loses: var loses })
         {
             return scenario with
@@ -84,7 +85,7 @@ internal static class UnfinishedRun
                 Cause = options.LastFailure!.Detail,
                 Loses = loses ?? run.Plan.Loses ?? "not known",
                 Decision = Sentences(
-                    mayWork, loses is null ? null : "Accept the loss, or put a whole copy of that file back."),
+                    mayWork, loses is null ? null : "Accept the loss, or put an intact copy of that file back."),
                 Next = choice.Command,
                 Note = options is { Resume: { } same, Instead.IsOnlyWay: false }
                     ? $"If you can fix the cause: {same}."
@@ -122,9 +123,9 @@ internal static class UnfinishedRun
             },
             Decision = Sentences(
                 mayWork,
-                off is "" ? null : $"Switch {off} on again and ask again, or make sure that it stays off.",
+                off is "" ? null : $"Power on {off} and run Get-DrScenario again, or make sure that it stays off.",
                 full is null ? null : FullDisk.RemedyOf(state, full),
-                isInVain ? "The same step would fail again. End the run, unless you have corrected the cause." : null,
+                isInVain ? "The same step would fail again. Abandon the run, unless you have fixed the cause." : null,
                 resumes && off is "" && failure is not null ? "Correct the cause." : null,
                 resumes && found.Loss is { ExceedsConsent: true } ? "Accept the larger loss." : null),
             Next = choice.Command,
@@ -132,7 +133,7 @@ internal static class UnfinishedRun
                 $"Ask {run.Lines[^1].Operator}. Get-DrRun {run.Plan.Id} shows its steps and its error.",
                 resumes && options.Undo is { } back ? $"To roll back instead: {back}." : null,
                 options.ResumeWithoutBackup is { } finish ? $"To finish it without its backup: {finish}." : null,
-                isInVain && options.Resume is { } again ? $"To try again: {again}." : null,
+                isInVain && options.Resume is { } again ? $"To retry: {again}." : null,
                 !resumes && run.PastReturn is null
                     ? "Once the service is back, repeat the run's command if you still need it."
                     : null),
@@ -147,7 +148,7 @@ internal static class UnfinishedRun
             Alone = full is null ? "the run continues" : "the run may wait until there is disk space",
             Loses = run.Plan.Loses ?? "nothing that is in use",
             Decision = full is null ? null : FullDisk.RemedyOf(now.State, full),
-            Note = "Its own window says what it waits for. To interrupt it, press Ctrl+C there.",
+            Note = "Its own window shows what it is waiting for. To interrupt it, press Ctrl+C there.",
         };
 
     private static string? Sentences(params string?[] all) =>

@@ -7,7 +7,7 @@ internal static class UnlistedMember
 {
     /// <summary>It is the primary, so any advice that rests on the known servers would be wrong.</summary>
     public static ScenarioDraft? Leads(Situation now) =>
-        Of(now, Agreement.Leader, "leads Patroni, and is not in the topology file", "not known");
+        Of(now, Agreement.Leader, "is the Patroni leader, and is not in the topology file", "not known");
 
     /// <summary>Without a primary, Patroni may promote it, or it may have the newest data.</summary>
     public static ScenarioDraft? MayTakeOver(Situation now) => now.State.Primary is not null
@@ -20,7 +20,7 @@ internal static class UnlistedMember
     private static ScenarioDraft? Of(Situation now, Agreement broken, string title, string loses) =>
         now.State.Drift.Differences.FirstOrDefault(one => one.Breaks(broken)) is not { } member
             ? null
-            : now.Scenario($"{member.Name} {title}", "nothing: recoveries that must control it are refused", loses) with
+            : now.Scenario($"{member.Name} {title}", "recoveries that must control this member are refused", loses) with
             {
                 Cause = member.Finding,
                 Decision = member.Remedy,

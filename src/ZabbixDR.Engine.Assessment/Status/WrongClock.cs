@@ -18,7 +18,7 @@ internal static class WrongClock
         var (node, skew) = clocks.Where(one => IsWrong(one.Skew))
             .DefaultIfEmpty(clocks.MaxBy(one => one.Skew.Duration())).First();
         var host = node == state.Primary?.Name ? $"the primary {node}" : node;
-        return now.Scenario($"The clock of {host} is {Describe(skew)}", "nothing", now.LossNow()) with
+        return now.Scenario($"The clock of {host} is {Describe(skew)}", IfYouWait.NoRecovery, now.LossNow()) with
         {
             Cause = "it differs by that much from the clock of the management host",
             Decision = $"Correct the clock on {node}: see chronyc tracking or timedatectl there. Until then, commits, "

@@ -103,7 +103,7 @@ public sealed partial class ReportTests
         var text = Text(facts with { Backups = [audit, weekly, .. facts.Backups.Skip(1)] });
 
         Assert.Contains("2026-03-31 09:30:00 <b>audit</b> Its own end only", text, StringComparison.Ordinal);
-        Assert.Contains("For good upgrade See the recovery windows", text, StringComparison.Ordinal);
+        Assert.Contains("Indefinitely upgrade See the recovery windows", text, StringComparison.Ordinal);
         Assert.DoesNotContain("Kept", Text(facts), StringComparison.Ordinal);
     }
 

@@ -38,7 +38,7 @@ public sealed class ReceiverTests : IDisposable
         var calls = await File.ReadAllLinesAsync(Calls);
         Assert.Equal("Ready None: ", calls[0]);
         Assert.Equal("NotReady Ready: backup.age: Fail: as found. Remedy: Fix it.", calls[1]);
-        Assert.Contains("NotReady NotReady: Zabbix no longer takes the results.", calls);
+        Assert.Contains("NotReady NotReady: Zabbix no longer accepts the results.", calls);
     }
 
     [Fact]

@@ -35,7 +35,7 @@ public sealed class JudgeScenarioTests
     {
         var scenario = JudgeScenario.Of(s_healthy);
 
-        Assert.Equal(("Everything runs", true), (scenario.Title, scenario.IsHealthy));
+        Assert.Equal(("Everything is running", true), (scenario.Title, scenario.IsHealthy));
         Assert.Null(scenario.Number);
         Assert.Null(scenario.Since);
         Assert.Null(scenario.Next);
@@ -81,7 +81,7 @@ public sealed class JudgeScenarioTests
         var scenario = JudgeScenario.Of(s_healthy.WithoutSite("A") with { Leader = B });
 
         Assert.Equal("4: Restore-DrSite A", Short(scenario));
-        Assert.Equal("Site A is lost; pg-siteB serves", scenario.Title);
+        Assert.Equal("Site A is lost; pg-siteB is the primary", scenario.Title);
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class JudgeScenarioTests
         var scenario = JudgeScenario.Of((s_healthy with { Third = lost }).WithoutSite(lost));
 
         Assert.Equal($"5: {next}", Short(scenario));
-        Assert.StartsWith("nothing", scenario.Alone, StringComparison.Ordinal);
+        Assert.StartsWith("no automatic failover", scenario.Alone, StringComparison.Ordinal);
         Assert.StartsWith("not known", scenario.Loses, StringComparison.Ordinal);
         Assert.Contains("make sure that it stays off", scenario.Decision, StringComparison.Ordinal);
     }
@@ -318,12 +318,12 @@ public sealed class JudgeScenarioTests
             Etcd = [s_healthy.Without("etcd-2", "etcd-3").Readings.Etcd[0], .. all.Etcd.Skip(1)],
         });
 
-        Assert.Equal("Site A is cut off from the others; pg-siteB serves", JudgeScenario.Of(cut).Title);
+        Assert.Equal("Site A is cut off from the others; pg-siteB is the primary", JudgeScenario.Of(cut).Title);
     }
 
     [Theory]
-    [InlineData(A, "Patroni stops pg-siteA within seconds, and promotes pg-siteB; site A joins")]
-    [InlineData(B, "site A joins")]
+    [InlineData(A, "Patroni stops pg-siteA within seconds, and promotes pg-siteB; site A rejoins")]
+    [InlineData(B, "site A rejoins")]
     public void A_primary_at_the_site_that_is_cut_off_does_not_stay(string leader, string alone)
     {
         var cut = (s_healthy with { Leader = leader }).Where(all => all with
@@ -370,7 +370,7 @@ public sealed class JudgeScenarioTests
     }
 
     [Theory]
-    [InlineData(30, "pg-siteA accepts no commit: there is no synchronous standby")]
+    [InlineData(30, "pg-siteA cannot commit transactions: there is no synchronous standby")]
     [InlineData(2, "pg-siteB does not answer")]
     public void A_standby_that_the_primary_still_lists_counts_only_while_Zabbix_writes(int silence, string title)
     {
@@ -396,7 +396,7 @@ public sealed class JudgeScenarioTests
 
         var state = strict.WhereFacts(A, facts => facts with { SynchronousStandbyNames = names });
 
-        Assert.Contains("accepts no commit", JudgeScenario.Of(state).Title, StringComparison.Ordinal);
+        Assert.Contains("cannot commit transactions", JudgeScenario.Of(state).Title, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -404,7 +404,7 @@ public sealed class JudgeScenarioTests
     {
         var strict = s_healthy.Without(B) with { Config = """ "synchronous_mode_strict": true """ };
 
-        Assert.Contains("accepts no commit", JudgeScenario.Of(strict).Title, StringComparison.Ordinal);
+        Assert.Contains("cannot commit transactions", JudgeScenario.Of(strict).Title, StringComparison.Ordinal);
         Assert.Equal("pg-siteB does not answer", JudgeScenario.Of(strict.WhereFacts(A, Unwaited)).Title);
         Assert.Contains(
             "synchronous_commit is local",

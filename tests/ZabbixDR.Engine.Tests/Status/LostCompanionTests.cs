@@ -40,8 +40,8 @@ public sealed class LostCompanionTests
     }
 
     [Theory]
-    [InlineData("inactive", 0, "does not run", "systemctl start haproxy")]
-    [InlineData("failed", 0, "does not run", "systemctl start haproxy")]
+    [InlineData("inactive", 0, "is not running", "systemctl start haproxy")]
+    [InlineData("failed", 0, "is not running", "systemctl start haproxy")]
     [InlineData("activating", 9, "keeps restarting", "-u haproxy.service")]
     [InlineData("active", 9, "keeps restarting", "-u haproxy.service")]
     public void A_service_that_is_down_is_named(string state, int restarts, string title, string next)

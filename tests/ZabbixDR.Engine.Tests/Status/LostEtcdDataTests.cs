@@ -34,7 +34,7 @@ public sealed class LostEtcdDataTests
             Etcd = [.. all.Etcd.Select(one => one with { Keys = new(new DcsKeys { Leader = A }) })],
         });
 
-        Assert.Equal("etcd lacks Patroni's key initialize", JudgeScenario.Of(state).Title);
+        Assert.Equal("etcd lacks Patroni's initialize key", JudgeScenario.Of(state).Title);
     }
 
     [Fact]

@@ -17,15 +17,15 @@ public sealed class LostQuorumTests
     [InlineData("""{"failsafe_mode":true}""", "", "failsafe mode keeps pg-siteA")]
     [InlineData(null, """ "failsafe_mode_is_active":true, """, "failsafe mode keeps pg-siteA")]
     [InlineData("""{"failsafe_mode":false}""", "", "Patroni stops pg-siteA")]
-    [InlineData(null, """ "pause":true, """, "nothing: Patroni is paused")]
-    [InlineData(null, "", "not known yet")]
+    [InlineData(null, """ "pause":true, """, "nothing changes: Patroni is paused")]
+    [InlineData(null, "", "the outcome is not known yet")]
     public void Patroni_is_said_to_stop_the_primary_only_where_it_will(string? config, string status, string alone) =>
         Assert.StartsWith(alone, Alone(s_etcdDown, config, status), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("pg-siteA pg-siteB", "Patroni stops pg-siteA")]
     [InlineData("pg-siteA", "failsafe mode keeps pg-siteA")]
-    [InlineData(null, "not known yet")]
+    [InlineData(null, "the outcome is not known yet")]
     public void A_lost_standby_counts_only_while_failsafe_mode_knows_it(string? known, string alone) =>
         Assert.StartsWith(
             alone,
@@ -34,7 +34,8 @@ public sealed class LostQuorumTests
 
     [Fact]
     public void Without_a_primary_none_is_stopped() =>
-        Assert.Equal("nothing: without a quorum, Patroni promotes no server", JudgeScenario.Of(s_etcdDown).Alone);
+        Assert.Equal(
+            "no automatic failover: without a quorum, Patroni promotes no server", JudgeScenario.Of(s_etcdDown).Alone);
 
     [Fact]
     public void The_start_of_the_first_member_does_not_wait_for_the_quorum() =>

@@ -22,7 +22,7 @@ public sealed class RefusedWorkTests
     [InlineData("nologin", "is not permitted to log in", "LOGIN")]
     [InlineData("partition", "no partition of relation \"history\" found for row", "Create the partition")]
     [InlineData("table", "relation \"items\" does not exist", "Find-PgRecoveryTarget")]
-    [InlineData("duplicate", "unique constraint \"u_pkey\"", "table ids")]
+    [InlineData("duplicate", "unique constraint \"u_pkey\"", "ids table")]
     [InlineData("overflow", "integer out of range", "widen")]
     [InlineData("constraint", "check constraint \"u_i_check\"", "Drop the constraint")]
     [InlineData("locks", "HINT:  You might need to increase \"max_locks_per_transaction\".", "pg_locks")]
@@ -33,7 +33,7 @@ public sealed class RefusedWorkTests
     {
         var scenario = Judge(s_down, Recorded(name));
 
-        Assert.Matches("^Nothing is monitored. PostgreSQL on pg-siteA refuses Zabbix's work", scenario.Title);
+        Assert.Matches("^Nothing is monitored. PostgreSQL on pg-siteA refuses Zabbix's queries", scenario.Title);
         Assert.Matches(remedy, scenario.Decision);
         Assert.Contains(end, scenario.Cause, StringComparison.Ordinal);
         Assert.DoesNotMatch(@"DETAIL|LINE|\[(select|insert|update)", scenario.Cause);

@@ -22,7 +22,7 @@ public sealed class ScenarioCauseTests
     private static readonly SampleDeployment s_idle = s_healthy with { StandbyState = "running" };
 
     [Theory]
-    [InlineData(LoginRefused, "refused login")]
+    [InlineData(LoginRefused, "failed login")]
     [InlineData("FATAL:  could not write to file \"pg_wal/xlogtemp.7\": No space left on device", "disk space")]
     [InlineData("FATAL:  configuration file \"/etc/postgresql.conf\" contains errors", "configuration")]
     [InlineData("FATAL:  data directory \"/data\" has invalid permissions", "0700")]
@@ -184,7 +184,7 @@ public sealed class ScenarioCauseTests
 
         var scenario = JudgeScenario.Of(state);
 
-        Assert.Contains("has logged earlier", scenario.Cause, StringComparison.Ordinal);
+        Assert.Contains("logged earlier", scenario.Cause, StringComparison.Ordinal);
         Assert.Contains("journalctl", scenario.Next, StringComparison.Ordinal);
     }
 
@@ -250,7 +250,7 @@ public sealed class ScenarioCauseTests
         var scenario = JudgeScenario.Of(state);
 
         Assert.Contains("zbx-siteB logs: [Z3001]", scenario.Cause, StringComparison.Ordinal);
-        Assert.Contains("refused login", scenario.Decision, StringComparison.Ordinal);
+        Assert.Contains("failed login", scenario.Decision, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -31,7 +31,7 @@ public sealed class ScenarioEvidenceTests
 
         var scenario = JudgeScenario.Of(state.WithWalDisk(A, 8 * MiB));
 
-        Assert.Equal("The primary pg-siteA cannot go on writing: its disk is full", scenario.Title);
+        Assert.Equal("The primary pg-siteA cannot continue writing: its disk is full", scenario.Title);
         Assert.Contains("inactive replication slot old_report_server", scenario.Cause, StringComparison.Ordinal);
         Assert.Contains("Never delete files in pg_wal", scenario.Decision, StringComparison.Ordinal);
     }
@@ -89,7 +89,7 @@ public sealed class ScenarioEvidenceTests
         var state = ((DeploymentState)s_healthy)
             .WithServer(A, one => one with { Facts = new(one.Facts.Value! with { IsFull = true }) });
 
-        Assert.Equal("PostgreSQL on pg-siteA accepts no new connection", JudgeScenario.Of(state).Title);
+        Assert.Equal("PostgreSQL on pg-siteA accepts no new connections", JudgeScenario.Of(state).Title);
     }
 
     [Fact]
@@ -119,7 +119,7 @@ public sealed class ScenarioEvidenceTests
 
     [Fact]
     public void A_standby_whose_replay_is_paused_does_not_follow() => Assert.Equal(
-        "The standby pg-siteB does not follow",
+        "The standby pg-siteB is not replicating",
         JudgeScenario.Of(s_healthy.WhereFacts(B, facts => facts with { IsReplayPaused = true })).Title);
 
     [Fact]

@@ -51,14 +51,14 @@ public sealed class SingleServerScenarioTests
 
     [Theory]
     [InlineData("off", "does not answer", "Restore-DrCluster")]
-    [InlineData("stopped", "does not run", Start)]
-    [InlineData("wrong setting", "does not run", Start)]
+    [InlineData("stopped", "is not running", Start)]
+    [InlineData("wrong setting", "is not running", Start)]
     [InlineData("damaged", "its data is damaged", Recover)]
     [InlineData("garbled", "its data is damaged", Recover)]
     [InlineData("restored by hand", "its data is not the newest", Recover)]
     [InlineData("old disk image", "its data is not the newest", Recover)]
-    [InlineData("timeline not archived", "does not run", Start)]
-    [InlineData("other version", "does not run", Start)]
+    [InlineData("timeline not archived", "is not running", Start)]
+    [InlineData("other version", "is not running", Start)]
     [InlineData("no data", "is gone", Recover)]
     [InlineData("no settings", "postgresql.conf is missing", "Restore-DrConfiguration -Node db")]
     [InlineData("no data and no repository", "is gone", Recover)]
@@ -68,7 +68,7 @@ public sealed class SingleServerScenarioTests
     [InlineData("full", "its disk is full", " /data")]
     [InlineData("suspended", "hangs", "--signal=CONT postgresql@17-main")]
     [InlineData("not archiving", "archive_mode is off", "Enable-PgWalArchiving -Restart")]
-    [InlineData("no standby", "accepts no commit", "-d postgres")]
+    [InlineData("no standby", "cannot commit transactions", "-d postgres")]
     [InlineData("repmgr", "This layout is not supported", "Test-DrReadiness server.manager")]
     public void Each_fault_has_its_own_advice(string state, string title, string next)
     {

@@ -22,12 +22,13 @@ public sealed class StartingServerTests
 
         Assert.Equal("Get-DrStatus -Watch", Judge(sample, B, new() { IsMoving = true }).Next);
         Assert.Matches("journalctl", Judge(sample, B, new()).Next);
-        Assert.Matches("^not known", JudgeScenario.Of(sample).Alone);
+        Assert.Matches("^the outcome is not known", JudgeScenario.Of(sample).Alone);
     }
 
     [Fact]
     public void A_new_replica_may_be_waiting_for_a_checkpoint() => Assert.Matches(
-        "^not known: .*checkpoint", Judge(new SampleDeployment { StandbyState = "creating replica" }, B, new()).Alone);
+        "^the outcome is not known: .*checkpoint",
+        Judge(new SampleDeployment { StandbyState = "creating replica" }, B, new()).Alone);
 
     [Fact]
     public void A_service_that_is_stopping_is_not_blamed_on_its_last_error()
@@ -52,7 +53,7 @@ public sealed class StartingServerTests
         var state = new SampleDeployment { StandbyState = "running", Uptime = TimeSpan.FromSeconds(20) }
             .Logging(B, Behind);
 
-        Assert.Matches("^nothing, unless Patroni rewinds", Judge(state, B, new()).Alone);
+        Assert.Matches("does not recover, unless Patroni rewinds", Judge(state, B, new()).Alone);
         Assert.Equal("Reset-PatroniMember pg-siteB -Wait", Judge(state, B, new() { HasRewindFailed = true }).Next);
     }
 

@@ -68,7 +68,7 @@ public sealed class StoppedServersTests
         var scenario = Judge(Server(B, 60, 100));
 
         Assert.Equal($"not known: {A} may have newer data", scenario.Loses);
-        Assert.StartsWith($"Switch {A} on again", scenario.Decision, StringComparison.Ordinal);
+        Assert.StartsWith($"Power on {A} again", scenario.Decision, StringComparison.Ordinal);
     }
 
     [Fact]

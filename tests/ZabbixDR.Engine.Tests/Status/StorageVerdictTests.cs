@@ -14,7 +14,7 @@ public sealed class StorageVerdictTests
 
     [Theory]
     [InlineData("A", false, CheckStatus.Fail, "Invoke-DrFailover -To B", "waits for repository 1")]
-    [InlineData("A", true, CheckStatus.Warn, null, "All backups are out of reach")]
+    [InlineData("A", true, CheckStatus.Warn, null, "All backups are unreachable")]
     [InlineData(null, false, CheckStatus.Warn, "Enable-PgWalArchiving", "does not say at which site")]
     [InlineData(null, true, CheckStatus.Warn, null, "may wait 15 s longer")]
     [InlineData(null, true, CheckStatus.Warn, null, "the topology gives repository 1 no site")]

@@ -67,7 +67,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
         await ConnectAsync(AtSiteA());
         await TypeAsync("Enable-PgWalArchiving");
         await UntilAsync("(Test-DrReadiness cluster.restore-command).Status", "Pass");
-        Assert.Matches("(?s)Warn.*pg-siteB becomes the primary.*backups are out of reach", await TypeAsync(Survival));
+        Assert.Matches("(?s)Warn.*pg-siteB becomes the primary.*backups are unreachable", await TypeAsync(Survival));
         await using var rows = await ConfirmedRows.BeginAsync(Lab, TimeSpan.FromSeconds(0.5));
         Assert.True(await rows.GrowsAsync(Patience));
 
@@ -134,7 +134,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
         await TypeAsync("Install-PgBackRestConfiguration");
         await TypeAsync(Next(await AdviceAsync("Initialize-PgBackRestStanza")));
         await TypeAsync(Next(await AdviceAsync("Invoke-PgBackRestBackup")));
-        await AdviceAsync("Everything runs");
+        await AdviceAsync("Everything is running");
     }
 
     [ProgramFact("micromamba", "pwsh")]

@@ -48,7 +48,7 @@ public sealed class AlertTests(LabFixture fixture)
             Assert.Contains("Get-DrSchedule", await _host.OpensAsync("silence"));
 
             await OnServersAsync("stop");
-            Assert.Matches("(?s)^NotReady .*Zabbix no longer takes .*zabbix.servers", await ToldAsync());
+            Assert.Matches("(?s)^NotReady .*Zabbix no longer accepts .*zabbix.servers", await ToldAsync());
         }
         finally
         {

@@ -69,7 +69,8 @@ internal sealed partial class ChaosRun
         }
 
         // Where the advice has a way on without a host, the operator takes it.
-        if (_off.Count == 0 || !Says("Switch |Start its etcd hosts") || Says("stays? off|keep (it|the rest) off"))
+        if (_off.Count == 0 || !Says("Power (on|them|it) |Start its etcd hosts")
+            || Says("stays? off|keep (it|the rest) off"))
             return false;
 
         var isOnlyLoss = fault.Recovery is { Off: null, Replaced: [] };
@@ -92,7 +93,7 @@ internal sealed partial class ChaosRun
 
     private async Task VerifyEndAsync(ConfirmedRows rows, ChaosWitness witness)
     {
-        if (await witness.MissingAsync() is { } part) Find($"'Everything runs' although {part}");
+        if (await witness.MissingAsync() is { } part) Find($"'Everything is running' although {part}");
         var missing = await rows.MissingAsync();
         var unnamed = missing.Count(row => row <= _rows.Archived || row > _rows.MayBeLost);
         say($"  {rows.Count} rows are confirmed, {missing.Length} are lost");

@@ -19,7 +19,7 @@ namespace ZabbixDR.Engine.Evidence.Objectives;
 /// </summary>
 public static class ReadObjectives
 {
-    private const string Unwritten = "Nobody measured what a dead Zabbix server had not written yet.";
+    private const string Unwritten = "The data that a failed Zabbix server had not yet written was not measured.";
     private const string NoPrimary = "No primary answers now.";
     private const string FailoverCommands = "Invoke-DrFailover or Repair-EtcdQuorum";
     private const string NoRun = "A recovery does more, and no run was measured.";
@@ -148,7 +148,7 @@ public static class ReadObjectives
         return last is not null && OutageOf(last) is { } promotion
             ? Estimate.Measured(
                 ttl + loop + promotion,
-                $"{wait} The change of the primary took {promotion.TotalSeconds:0.0} s in run {last.Plan.Id}.")
+                $"{wait} Changing the primary took {promotion.TotalSeconds:0.0} s in run {last.Plan.Id}.")
             : Estimate.AtLeast(
                 ttl + loop, $"{wait} The promotion comes after that. Invoke-DrSwitchback would measure it.");
     }
@@ -176,8 +176,8 @@ public static class ReadObjectives
 
         return servers[0].FailoverDelay is { } delay
             ? Estimate.AtLeast(
-                delay, $"Zabbix' failover delay is {Ages.Text(delay)}. The start of the server was not measured.")
-            : Estimate.Unknown("The database role may not read Zabbix' failover delay.");
+                delay, $"Zabbix's failover delay is {Ages.Text(delay)}. The start of the server was not measured.")
+            : Estimate.Unknown("The database role may not read Zabbix's failover delay.");
     }
 
     // Both wait at the same time.
@@ -197,7 +197,7 @@ public static class ReadObjectives
             ? Estimate.Measured(
                 time,
                 $"{command} had the service back after {Ages.Text(time)} in run {last.Id}, "
-                    + $"without the waits for an answer.{outage}")
+                    + $"excluding time spent at prompts.{outage}")
             : Estimate.Unknown($"No run of {command} has succeeded yet.");
     }
 
@@ -255,7 +255,7 @@ public static class ReadObjectives
             timeout,
             $"WAL is archived after archive_timeout, {Ages.Text(timeout)}, at the latest. {LastArchived(archiver)}"
                 + "The transfer was not measured."),
-        _ => Estimate.Unknown("archive_timeout is off, so WAL may wait for any time before it is archived."),
+        _ => Estimate.Unknown("archive_timeout is off, so WAL may wait indefinitely before it is archived."),
     };
 
     private static string LastArchived(PgArchiver archiver) => archiver.LastArchivedTime is { } last

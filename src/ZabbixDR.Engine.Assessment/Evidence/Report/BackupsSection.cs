@@ -51,7 +51,7 @@ internal static class BackupsSection
         set switch
         {
             { KeptUntil: { } until } => Html.Of($"{until}"),
-            { IsKept: true } => Html.Whole("For good"),
+            { IsKept: true } => Html.Whole("Indefinitely"),
             _ => Html.Whole("The next expiry"),
         },
         $"{set.KeepReason ?? "no longer kept"}",

@@ -19,7 +19,7 @@ internal static class ChecksSection
                 "A recovery would work, but it may take longer, lose more or need manual work."),
             DrReadinessVerdict.NotReady => (
                 Tone.Bad, "Not ready", "A recovery would not work, or the next failure would prevent it."),
-            _ => (Tone.Unknown, "Not known", "Not all checks could be done, so nobody knows if a recovery would work."),
+            _ => (Tone.Unknown, "Not known", "Not all checks could be done, so a recovery may or may not work."),
         };
         var given = summary.Checks.ToLookup(check => check.Id);
         var missing = ReadinessChecks.IdsOf(facts.Topology).Where(id => !ReadinessSummary.IsWhole([.. given[id]]))

@@ -72,7 +72,7 @@ public static class ExportReport
         }
     }
 
-    /// <error>The path of the report is a directory, or a file that exists while -Force is missing.</error>
+    /// <error>The path of the report is a directory, or the file exists and -Force is missing.</error>
     private static DrException ReportPathTaken(string path, string finding, string remedy) =>
         DrException.Of(DrErrorKind.Precondition, null, $"Writing the report to {path}", finding, remedy);
 }

@@ -132,7 +132,7 @@ internal static class WindowsSection
             $"{gap.To}",
             Html.Whole(Ages.Text(gap.To - gap.From)),
             missing is null
-                ? Html.Of($"No backup and WAL lead to these times.")
+                ? Html.Of($"No backup and WAL can recover to these times.")
                 : Html.Of($"WAL segment <code>{missing}</code> is missing."),
         ];
     }

@@ -55,11 +55,11 @@ public static class ExportRunbook
         return written;
     }
 
-    /// <error>The directory has a runbook already, and -Force is missing.</error>
+    /// <error>The directory already has a runbook, and -Force is missing.</error>
     private static DrException RunbookExists(string directory) => DrException.Of(
         DrErrorKind.Precondition,
         null,
         $"Writing the runbook to {directory}",
-        "the directory has a runbook already",
+        "the directory already has a runbook",
         "Name another directory, or replace the runbook with -Force.");
 }

@@ -10,13 +10,13 @@ internal static class LostHost
     private static readonly CmdletCall s_rebuild = new("Restore-DrCluster");
 
     public static ScenarioDraft? DoesNotAnswer(Situation now) => now.SilentServers is not [var host] ? null
-        : now.Scenario($"The database host {host} does not answer", "nothing", "") with
+        : now.Scenario($"The database host {host} does not answer", IfYouWait.NoRecovery, "") with
         {
             Scenario = FailureScenario.FullRebuild,
             Cause = host.Reason,
             Loses = $"nothing if {host} comes back with its disks. Otherwise {LossOfRebuild(now.State, host)}",
-            Decision = $"Find out whether {host} is off, and switch it on. Only if it is gone for good, install the "
-                + "same packages on a new host at its address, and rebuild it.",
+            Decision = $"Find out whether {host} is off, and power it on. Only if it is permanently lost, install "
+                + "the same packages on a new host at its address, and rebuild it.",
             Next = s_rebuild,
             Note = now.Silent.Count < now.State.Nodes.Count
                 ? null
@@ -47,7 +47,7 @@ internal static class LostHost
         }
 
         const string Loss = "what was committed after the target that you choose";
-        return now.Scenario($"The database {name} on {server} is gone", "nothing", Loss) with
+        return now.Scenario($"The database {name} on {server} is gone", IfYouWait.NoRecovery, Loss) with
         {
             Scenario = FailureScenario.DatabaseCorruption,
             Cause = failure.Finding,
@@ -59,7 +59,8 @@ internal static class LostHost
 
     /// <summary>The advice for a host that answers, and has neither the data nor a way to its backups.</summary>
     public static ScenarioDraft Rebuild(Situation now, string title) =>
-        now.Scenario(title, "nothing", LossOfRebuild(now.State, now.State.Node(now.State.Servers[0].Name))) with
+        now.Scenario(
+            title, IfYouWait.NoRecovery, LossOfRebuild(now.State, now.State.Node(now.State.Servers[0].Name))) with
         {
             Scenario = FailureScenario.FullRebuild,
             Next = s_rebuild,

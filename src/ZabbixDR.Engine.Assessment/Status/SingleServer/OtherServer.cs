@@ -20,5 +20,5 @@ internal static class OtherServer
         _ => null,
     };
 
-    private static ScenarioDraft Of(Situation now, string title) => now.Scenario(title, "not known", "not known");
+    private static ScenarioDraft Of(Situation now, string title) => now.Scenario(title, IfYouWait.Unknown, "not known");
 }

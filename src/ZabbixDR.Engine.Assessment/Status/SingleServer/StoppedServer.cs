@@ -20,7 +20,8 @@ internal static class StoppedServer
             return null;
         }
 
-        var scenario = now.Scenario($"PostgreSQL on {server} does not run", "nothing", NothingIfItStarts) with
+        var scenario = now.Scenario(
+            $"PostgreSQL on {server} is not running", IfYouWait.NoRecovery, NothingIfItStarts) with
         {
             Cause = Causes.Join(Causes.OfDisk(state, server.Name), Causes.Of(server.Name, service)),
         };
@@ -61,7 +62,7 @@ internal static class StoppedServer
             return null;
         }
 
-        var title = $"{server} accepts no commit: there is no synchronous standby";
+        var title = $"{server} cannot commit transactions: there is no synchronous standby";
         string[] statements = ["ALTER SYSTEM SET synchronous_standby_names = ''", "SELECT pg_reload_conf()"];
         return now.Scenario(title, "commits resume when the standby is back", "nothing: nothing is committed") with
         {
@@ -110,7 +111,7 @@ internal static class StoppedServer
         var verb = service.ActiveState == "active" ? "restart" : "start";
         return scenario with
         {
-            Alone = service.IsLooping ? "systemd starts it again and again" : scenario.Alone,
+            Alone = service.IsLooping ? "systemd keeps restarting PostgreSQL" : scenario.Alone,
             Decision = remedy ?? (hasFailed ? search : null),
             Next = NextCommand.Systemctl(now.State, node, service.Unit, verb),
             Note = "Then run Get-DrScenario again: systemctl may report success although the start has failed."
@@ -125,7 +126,7 @@ internal static class StoppedServer
         {
             Title = $"PostgreSQL on {server} accepts no connections yet",
             Cause = Causes.Join(server.Postgres.Failure!.Finding, scenario.Cause),
-            Alone = "not known: it is starting or stopping. After a crash, it first replays its WAL",
+            Alone = $"{IfYouWait.Unknown}: PostgreSQL is starting or stopping. After a crash, it first replays its WAL",
             Next = NextCommand.Watch,
             Note = $"Its log shows the progress: {NextCommand.Log(now.State, server.Name, service)}",
         };
@@ -136,10 +137,11 @@ internal static class StoppedServer
         var server = now.State.Servers[0];
         var isStandby = server.Facts.Value!.IsStreaming;
         var title = $"PostgreSQL on {server} {(isStandby ? "is a standby" : "is in recovery")}, and accepts no writes";
-        return now.Scenario(title, isStandby ? "nothing" : "not known: it may still replay WAL", "not known") with
+        var alone = isStandby ? IfYouWait.NoRecovery : $"{IfYouWait.Unknown}: PostgreSQL may still be replaying WAL";
+        return now.Scenario(title, alone, "not known") with
         {
             Decision = isStandby
-                ? "Give the role postgres in the topology file to the server that it follows, and connect again."
+                ? "Give the postgres role in the topology file to the server that it follows, and connect again."
                 : "Read its log. If no other server has taken over, and it has replayed all that you want, run "
                     + "SELECT pg_promote() in psql.",
             Next = NextCommand.Log(now.State, server.Name, service),

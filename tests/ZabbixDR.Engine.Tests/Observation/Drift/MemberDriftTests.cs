@@ -68,7 +68,7 @@ public sealed class MemberDriftTests
             (Healthy with { Stopped = [A, B] }).Readings,
                 keys => keys with { Members = [s_third], Leader = "pg-third" });
 
-        Assert.StartsWith("pg-third leads Patroni", JudgeScenario.Of(new(readings)).Title);
+        Assert.StartsWith("pg-third is the Patroni leader", JudgeScenario.Of(new(readings)).Title);
     }
 
     [Theory]

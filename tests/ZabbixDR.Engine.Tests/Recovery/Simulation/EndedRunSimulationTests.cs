@@ -125,7 +125,7 @@ public sealed class EndedRunSimulationTests
         var scenario = await user.AskAsync();
 
         Assert.Equal("Undo-DrRun one", scenario.Next);
-        Assert.Contains("To try again: Resume-DrRun one.", scenario.Note);
+        Assert.Contains("To retry: Resume-DrRun one.", scenario.Note);
     }
 
     [Fact]

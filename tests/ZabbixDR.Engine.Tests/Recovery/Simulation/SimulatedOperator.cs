@@ -167,7 +167,7 @@ internal sealed class SimulatedOperator(SimulatedDeployment world)
             return true;
         }
 
-        if (!Regex.IsMatch(decision, "Switch ") || Regex.IsMatch(decision, "stays? off|keep (it|the rest) off"))
+        if (!Regex.IsMatch(decision, "Power on ") || Regex.IsMatch(decision, "stays? off|keep (it|the rest) off"))
         {
             return false;
         }
