@@ -39,7 +39,8 @@ internal sealed class BlockRules(DeploymentState state, IEnumerable<string> fenc
                 .Select(block => block.Node).ToList();
             return followers is []
                 ? null
-                : $"nothing that {state.Primary} has. Patroni discards what only {string.Join(", ", followers)} has";
+                : $"nothing that {state.Primary} has. Patroni discards data that exists only on "
+                    + string.Join(", ", followers);
         }
 
         var sources = WalSources.Of(state.Leftovers, state.Keys);
@@ -56,7 +57,7 @@ internal sealed class BlockRules(DeploymentState state, IEnumerable<string> fenc
         if (state.Etcd.HasQuorum is not true)
         {
             return block.Data is not null || state.Leftovers.Find(block.Run) is null
-                ? "its data may be of a cluster that was replaced"
+                ? "its data may belong to a cluster that was replaced"
                 : null;
         }
 
@@ -85,7 +86,8 @@ internal sealed class BlockRules(DeploymentState state, IEnumerable<string> fenc
         {
             return primary.Name == block.Node || primary.IsProvenPrimary
                 ? null
-                : $"Patroni does not run the primary {primary}, so this standby could be promoted beside it";
+                : $"Patroni is not managing the primary {primary}, so this standby could be promoted as a "
+                    + "second primary";
         }
 
         if (block.Data is { Kind: > LeftDataKind.Moved })
@@ -95,17 +97,19 @@ internal sealed class BlockRules(DeploymentState state, IEnumerable<string> fenc
 
         if (UnreadServers.Except(fenced).FirstOrDefault() is { } unread)
         {
-            return $"{unread} does not answer, and may accept writes. If it stays off, name it with -Fenced";
+            return $"{unread} does not answer, and may accept writes. If it will stay powered off, name it "
+                + "with -Fenced";
         }
 
         return NewestData.Of(state) switch
         {
             _ when state.Leftovers.Servers.Any(one => one.Name == block.Node && one.Timeline == 0) =>
                 "it has no data that can be read, and there is no primary to follow",
-            _ when chosen is not null => chosen == block.Node ? null : $"{chosen} must lead first",
-            null => "it has another database than the cluster",
-            { Doubt: { } doubt } => $"it is not known who has the newest data: {doubt}",
-            { Server.Name: var newest } => newest == block.Node ? null : $"{newest} has the newest data, and must lead",
+            _ when chosen is not null => chosen == block.Node ? null : $"{chosen} must become the leader first",
+            null => "its database is not the cluster's",
+            { Doubt: { } doubt } => $"it is not known which server has the newest data: {doubt}",
+            { Server.Name: var newest } =>
+                newest == block.Node ? null : $"{newest} has the newest data, and must become the leader",
         };
     }
 }

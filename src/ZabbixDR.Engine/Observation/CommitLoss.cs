@@ -38,8 +38,8 @@ internal sealed record CommitLoss(bool? IsPossible, string Why)
     {
         if (state.Writers.Contains(next))
         {
-            var text = $"nothing: {next} takes writes";
-            return new CommitLoss(false, $"{next} takes writes") { Bytes = 0, Text = text, InSentence = text };
+            var text = $"nothing: {next} accepts writes";
+            return new CommitLoss(false, $"{next} accepts writes") { Bytes = 0, Text = text, InSentence = text };
         }
 
         // The commits of a server that Patroni does not compare with the others are lost with the primary.
@@ -71,7 +71,8 @@ internal sealed record CommitLoss(bool? IsPossible, string Why)
         var off = Array.Find(all, one => one.Value is not null && !CommitSettings.Waits(one.Value));
         if (off.Value is not null)
         {
-            return new(true, $"Zabbix's commits wait for no standby: synchronous_commit is {off.Value} {off.Place}");
+            return new(true, "Zabbix's commits do not wait for any standby: synchronous_commit is "
+                + $"{off.Value} {off.Place}");
         }
 
         var unread = state.Readings.Zabbix.FirstOrDefault(
@@ -188,7 +189,7 @@ internal sealed record CommitLoss(bool? IsPossible, string Why)
                 ? time.ToString("u", culture)
                 : "the loss of the quorum";
             return state.Etcd.HasQuorum is false
-                ? $"nothing up to {until}: {Why}. If the lost site continued alone, those commits are lost"
+                ? $"nothing up to {until}: {Why}. If the lost site kept running on its own, those commits are lost"
                 : $"nothing: {Why}";
         }
 

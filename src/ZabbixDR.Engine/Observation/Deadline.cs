@@ -189,7 +189,7 @@ internal sealed class Deadline : IDisposable
         tried,
         limit > TimeSpan.Zero
             ? $"there was no answer within {limit.TotalSeconds:0.#} s"
-            : "the time limit was used up before it could be asked",
+            : "the time limit was used up before it could be queried",
         "If the network link is slow, give it more time with -Timeout.",
         cause);
 }

@@ -45,7 +45,7 @@ internal static class PrimaryRules
 
         if (state.Servers.FirstOrDefault(server => server.MayWriteUnseen) is { } late)
         {
-            throw late.Postgres.Unknown!.With($"{late} may be a second primary: repair it, or switch it off.");
+            throw late.Postgres.Unknown!.With($"{late} may be a second primary: repair it, or power it off.");
         }
     }
 
@@ -84,8 +84,8 @@ internal static class PrimaryRules
         DrErrorKind.Precondition,
         null,
         "Finding the primary",
-        $"more than one server takes writes: {string.Join(", ", servers)}",
-        "This is a split brain. Fence all but the right one at once: their data diverges with every write. "
+        $"more than one server accepts writes: {string.Join(", ", servers)}",
+        "This is a split brain. Fence all but the correct primary immediately: their data diverges with every write. "
             + "Nothing was changed.");
 
     /// <error>No node is a running primary.</error>
@@ -96,7 +96,7 @@ internal static class PrimaryRules
             (server, failure) => (server.Name, failure)));
         var unknown = servers.Select(server => server.Postgres.Unknown).OfType<DrException>().FirstOrDefault();
         var question = servers.Count > 1 ? "whether a failover is in progress" : "why";
-        var remedy = $"{failures.Remedies} Get-DrScenario tells {question}, and what to do.";
+        var remedy = $"{failures.Remedies} Get-DrScenario shows {question}, and what to do.";
         return DrException.Of(
             unknown?.Kind ?? DrErrorKind.Precondition,
             null,
@@ -111,7 +111,7 @@ internal static class PrimaryRules
         null,
         "Finding the primary",
         $"more than one server accepts writes ({string.Join("; ", servers.Select(Describe))})",
-        "This is a split brain. Fence all but the right one at once: their data diverges with every write.");
+        "This is a split brain. Fence all but the correct primary immediately: their data diverges with every write.");
 
     private static string Describe(ServerReading server)
     {

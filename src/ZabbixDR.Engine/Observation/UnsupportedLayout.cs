@@ -9,8 +9,9 @@ internal sealed record UnsupportedLayout(string Reason, string Remedy)
 {
     public static UnsupportedLayout StandbyCluster { get; } = new(
         "this is a Patroni standby cluster, which follows another cluster and accepts no writes",
-        "A standby cluster is not supported: describe the cluster with the primary in the topology file. If that one "
-            + "is lost and stays off, remove standby_cluster with patronictl edit-config to promote this one.");
+        "A standby cluster is not supported: describe the cluster that has the primary in the topology file. If that "
+            + "cluster is lost and will stay powered off, remove standby_cluster with patronictl edit-config to "
+            + "promote this one.");
 
     public static UnsupportedLayout OfSettings(string reason) => new(
         reason,

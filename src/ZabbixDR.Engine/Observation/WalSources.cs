@@ -81,7 +81,7 @@ internal sealed record WalSources(IReadOnlyList<ServerData> Servers, Fact<WalEnd
         // A data directory may look empty only because its disk is not mounted.
         if (!HasData(other))
         {
-            var empty = $"{other.Name} shows no data of this database, and may have had newer";
+            var empty = $"{other.Name} shows no data of this database, and may have had newer data";
             return HasLedLast(server) ? null : new(WalFindingKind.Unproven, empty);
         }
 

@@ -108,7 +108,7 @@ internal sealed class ZabbixRules(DeploymentState state)
             at => ServerAt(at) is not { } host || (isLeft(host.Name) && state.Answers(host.Name)));
         if (takesFirst && first is not null && ServerAt(first) != primary)
         {
-            return (false, $"{server.Name} takes the first host in DBHost that answers, which is {first.Address}");
+            return (false, $"{server.Name} uses the first host in DBHost that answers, which is {first.Address}");
         }
 
         var ways = addresses.Select(at => Follow(at, primary, isLeft)).DefaultIfEmpty((true, ""));

@@ -79,13 +79,13 @@ internal sealed partial record CronTime
         return Enumerable.Range(ends[0], count).Select(day => day % s_days.Length);
     }
 
-    /// <error>The host has no systemd, and its scheduler does not get such a time of the schedule.</error>
+    /// <error>The host has no systemd, and its scheduler does not support this time format in the schedule.</error>
     private static DrException ScheduleTimeNotForCron(string calendar) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
         $"Writing the time '{calendar}' for cron or the Task Scheduler, since this host has no systemd",
-        "they get only days of the week with a time of day, or with a minute of every hour",
-        "Use a time such as 'Sun 01:00', 'Mon..Sat 01:00', '02:00' or '*:30' in section schedule of the topology.");
+        "they support only days of the week with a time of day, or with a minute of every hour",
+        "Use a time such as 'Sun 01:00', 'Mon..Sat 01:00', '02:00' or '*:30' in the schedule section of the topology.");
 
     [GeneratedRegex(@"\A((?<days>[A-Za-z.,]+) )?(?<hour>\*|[0-9]{1,2}):(?<minute>[0-9]{2})\z")]
     private static partial Regex Simple();

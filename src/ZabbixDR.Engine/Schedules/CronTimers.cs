@@ -55,15 +55,17 @@ internal sealed class CronTimers(string deployment) : JobTimers(deployment)
 
     private static JobRun Missed(DateTimeOffset due, JobRun? run)
     {
-        var reason = run?.Result == DrScheduleResult.Running ? "the last run has not ended" : "check that cron runs";
+        var reason = run?.Result == DrScheduleResult.Running
+            ? "the last run has not finished"
+            : "check that cron is running";
         return new JobRun(run?.Started, DrScheduleResult.Missed, $"it did not run at {due:u}: {reason}");
     }
 
-    /// <error>Neither systemd nor cron runs on the host.</error>
+    /// <error>Neither systemd nor cron is running on the host.</error>
     private static DrException SchedulerMissing(INode node) => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,
         "Installing the schedule",
-        "neither systemd nor cron runs there",
+        "neither systemd nor cron is running there",
         "Install and start cron. Nothing was changed.");
 }

@@ -47,9 +47,9 @@ public sealed class HostSchedule
         where repository.KeepsBackups && _files.Any(file =>
             file is { Job: DrScheduledJob.FullBackup or DrScheduledJob.DiffBackup, Text: null, Found: not null })
         select $"{Node.Name}: the backup jobs apply the retention of repository {repository.Number}, and pgBackRest "
-            + "alone removes no backup from it. To give the retention back to pgBackRest, remove keep, weekly, monthly "
-            + "and yearly from the topology file, connect again, and run Install-PgBackRestConfiguration -Merge. "
-            + "That command lists the kept backups that would be deleted.";
+            + "does not remove backups from it by itself. To let pgBackRest manage the retention again, remove keep, "
+            + "weekly, monthly and yearly from the topology file, connect again, and run "
+            + "Install-PgBackRestConfiguration -Merge. That command lists the kept backups that would be deleted.";
 
     /// <summary>What would change, one line for each file and timer.</summary>
     public IEnumerable<string> Changes =>
@@ -330,7 +330,7 @@ public sealed class HostSchedule
         "Looking for scheduled jobs",
         "this node has none",
         $"Nothing was changed. These hosts have jobs: {string.Join(", ", others.Select(node => node.Name))}. Jobs that "
-            + $"need the module run on the machine where you install them, now {deployment.Nodes.Here.Name}.");
+            + $"need the module run on the machine where you install them, currently {deployment.Nodes.Here.Name}.");
 
     /// <error>The deployment's name cannot be part of a systemd unit's name.</error>
     private static DrException DeploymentNameUnfit(DrTopology topology) => DrException.Of(

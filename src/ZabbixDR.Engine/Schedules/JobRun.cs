@@ -11,7 +11,7 @@ namespace ZabbixDR.Engine.Schedules;
 internal sealed record JobRun(DateTimeOffset? Started, DrScheduleResult Result, string Message)
 {
     /// <summary>The message of a job that runs now, and whose run before this one failed.</summary>
-    public const string Retrying = "it failed, and runs again now";
+    public const string Retrying = "it failed, and is being retried now";
 
     // Prints for each log: its first line, whether that process still runs, the last error, the last lines, and a NUL.
     internal const string Script =

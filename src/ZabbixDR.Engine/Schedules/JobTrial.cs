@@ -129,8 +129,8 @@ internal sealed class JobTrial(DeploymentSession deployment, ScheduledHost host,
                 ?? Environment.GetEnvironmentVariable(place.Name, EnvironmentVariableTarget.Machine);
             return kept is not null
                 ? null
-                : $"{key} is {place}, and a job does not have the variables of your session. Put the secret into a "
-                    + "file that only you can read, and write file:PATH in the topology.";
+                : $"{key} is {place}, and a job does not have your session's environment variables. Put the "
+                    + "secret into a file that only you can read, and write file:PATH in the topology.";
         }
 
         try

@@ -3,7 +3,7 @@ namespace ZabbixDR.Engine.Schedules;
 /// <summary>The errors of a job that is started by hand.</summary>
 public static class ScheduledJobErrors
 {
-    /// <error>The job is not installed on the host, or no chosen host has it.</error>
+    /// <error>The job is not installed on the host, or no selected host has it.</error>
     public static DrException ScheduledJobMissing(string? host, IEnumerable<DrScheduledJob> jobs) => DrException.Of(
         DrErrorKind.NotFound,
         host,
@@ -16,7 +16,7 @@ public static class ScheduledJobErrors
         DrErrorKind.InvalidInput,
         null,
         "Starting a job",
-        "none is named",
+        "no job was specified",
         "Add -Job, such as -Job FullBackup, or pipe jobs from Get-DrSchedule.");
 
     /// <error>A job that Start-DrSchedule ran has failed.</error>
@@ -25,5 +25,5 @@ public static class ScheduledJobErrors
         job.Node,
         $"Running the job {job.Job}",
         job.Message ?? "",
-        $"Its whole output is in {ScheduledHost.ByHand(job).Log} on that host.");
+        $"Its full output is in {ScheduledHost.ByHand(job).Log} on that host.");
 }

@@ -34,7 +34,8 @@ internal sealed class SystemdTimers(string deployment) : JobTimers(deployment)
 
         if (result.Lines.Any(line => line.Trim() == "Next elapse: never"))
         {
-            throw ScheduleTimeInvalid(node, time, "this time is past or does not exist, so the job would never run");
+            throw ScheduleTimeInvalid(
+                node, time, "this time is in the past or does not exist, so the job would never run");
         }
     }
 
@@ -141,11 +142,11 @@ internal sealed class SystemdTimers(string deployment) : JobTimers(deployment)
 
         """;
 
-    /// <error>systemd rejects a time of the schedule, or it never comes.</error>
+    /// <error>systemd rejects a time in the schedule, or that time never occurs.</error>
     private static DrException ScheduleTimeInvalid(INode node, string time, string said) => DrException.Of(
         DrErrorKind.InvalidInput,
         node.Name,
-        $"Reading the time '{time}' of the schedule",
+        $"Reading the time '{time}' in the schedule",
         said,
-        "Correct it in section schedule of the topology file: see systemd.time(7). Nothing was changed.");
+        "Correct it in the schedule section of the topology file: see systemd.time(7). Nothing was changed.");
 }

@@ -28,7 +28,7 @@ internal static class PageDamage
         var relations = server.DamagedRelations;
         var where = relations.Count > 0 ? NameList.Of(relations, MostNamed) : "a table that its log names";
         var found = SetsFrom(state, server) is [.., { HasPageErrors: true } set]
-            ? $"the backup {set.Label} has found them"
+            ? $"the backup {set.Label} found them"
             : $"{server.Facts.Value!.ChecksumFailures} checksum failures, the last at "
                 + $"{server.Facts.Value.LastChecksumFailure:u}";
         return $"{server} has damaged pages in {where} ({found})";

@@ -11,7 +11,7 @@ internal static class RunDiagnosis
     {
         // A node keeps the journal of every run, and a distant one needs long for them.
         using var deadline = new Deadline(3 * limit, cancellation);
-        var (found, late) = await deadline.AskAsync(null, "Reading what runs have left", ReadNodesAsync)
+        var (found, late) = await deadline.AskAsync(null, "Reading what earlier runs left behind", ReadNodesAsync)
             .ConfigureAwait(false);
         if (found is null)
         {
@@ -21,7 +21,7 @@ internal static class RunDiagnosis
         found = await ReadArchiveEnd.AddAsync(deployment, found, state.Backups, limit, cancellation)
             .ConfigureAwait(false);
         var (tried, _) = await deadline
-            .AskAsync(null, "Planning the way on", stop => ReadLeftovers.AddTrialAsync(deployment, found, stop))
+            .AskAsync(null, "Planning how to continue", stop => ReadLeftovers.AddTrialAsync(deployment, found, stop))
             .ConfigureAwait(false);
         return tried ?? found;
 

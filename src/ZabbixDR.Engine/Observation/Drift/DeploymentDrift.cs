@@ -53,7 +53,7 @@ internal sealed class DeploymentDrift(DeploymentState state)
             yield return new(
                 Sides.Backup, Agreement.SystemIdentifier, running?.Name, set.Label, database, set.SystemIdentifier)
             {
-                Finding = $"the set is of the database {set.SystemIdentifier}, and the cluster's is {database}",
+                Finding = $"the set belongs to the database {set.SystemIdentifier}, but the cluster's is {database}",
                 Remedy = "Name a set of this cluster with -BackupSet (see SystemIdentifier in Get-PgBackRestBackup).",
             };
         }

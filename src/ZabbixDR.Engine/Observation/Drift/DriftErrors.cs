@@ -24,7 +24,7 @@ internal static class DriftErrors
         differences.DistinctBy(one => (one.Node, one.Name)).GroupBy(one => one.Finding, one => one.Node)
             .Select(same => same.Contains(null) ? same.Key : $"{string.Join(", ", same)}: {same.Key}"));
 
-    /// <error>The backup set belongs to another database than the cluster's.</error>
+    /// <error>The backup set belongs to a different database than the cluster's.</error>
     private static DrException OtherDatabase(Difference difference) => DrException.Of(
         DrErrorKind.InvalidData,
         difference.Node ?? "Patroni's keys",
@@ -49,11 +49,12 @@ internal static class DriftErrors
         var isArchiveOld = broken.Exists(one => one.Sides == Sides.ClusterAndArchive);
         var condition = isArchiveOld
             ? "The archive is older than this change, so"
-            : "If the topology file is out of date, correct it and run Connect-DrDeployment again. If the archive is,";
+            : "If the topology file is out of date, correct it and run Connect-DrDeployment again. If the archive is "
+                + "out of date,";
         var files = string.Join(", ", broken.SelectMany(one => one.Files.Take(1)).Distinct());
         var cure = lost.Count > 0
             ? OnNewHosts(lost, broken)
-            : $"do not restore {files} from it. Run Backup-DrConfiguration while the hosts' files are right.";
+            : $"do not restore {files} from it. Run Backup-DrConfiguration while the hosts' files are correct.";
         return DrException.Of(
             DrErrorKind.Precondition,
             null,
@@ -77,14 +78,14 @@ internal static class DriftErrors
         [
             .. restores,
             servers.Count > 0 && broken.Exists(one => one.Breaks(OfPgBackRest) && one.Sides == Sides.ClusterAndArchive)
-                ? "Make sure that Test-DrReadiness topology.current passes for the servers that run."
+                ? "Make sure that Test-DrReadiness topology.current passes for the running servers."
                 : null,
             servers.Count == 0 ? null : $"Install-PgBackRestConfiguration -Node {Words(servers)} -Merge -Force",
             broken.TrueForAll(one => one.Breaks(OfPgBackRest))
-                ? "Edit by hand what that leaves different, such as an option that the topology file does not have."
-                : "Edit or replace these files on the hosts, so that they have the present values.",
+                ? "Edit any remaining differences by hand, such as an option that the topology file does not have."
+                : "Edit or replace these files on the hosts, so that they have the current values.",
             broken.Exists(one => one.Breaks(Agreement.Version))
-                ? "If Patroni has a config_dir, give the new version one, with the files of the old one."
+                ? "If Patroni has a config_dir, create one for the new version, with the files from the old one."
                 : null,
             "Run this command again. It keeps the files that you have corrected.",
         ];

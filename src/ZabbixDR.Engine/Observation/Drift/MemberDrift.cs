@@ -126,7 +126,7 @@ internal sealed class MemberDrift(DeploymentState state)
         {
             Finding = $"the topology file has {node}, but {system} has no such member",
             Remedy = $"If it was retired, remove it from the topology file. {ThenConnect} "
-                + "Otherwise Get-DrScenario tells how to bring it back.",
+                + "Otherwise Get-DrScenario shows how to bring it back.",
         };
 
     private static string Add(string member, string role) =>

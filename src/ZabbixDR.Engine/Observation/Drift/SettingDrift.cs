@@ -40,7 +40,7 @@ internal sealed class SettingDrift(DeploymentState state)
         {
             Subject = setting.IsTolerated ? Agreement.Other : setting.Subject,
             Remedy = "If the topology file is out of date, correct it and run Connect-DrDeployment again. "
-                + $"If the host is, {setting.Cure ?? UsualCure(setting)}.",
+                + $"If the host is out of date, {setting.Cure ?? UsualCure(setting)}.",
         };
 
     private static string UsualCure(Setting setting) => (setting.Subject & OfPgBackRest) != 0 && !setting.IsTolerated

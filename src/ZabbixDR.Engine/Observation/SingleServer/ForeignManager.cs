@@ -22,10 +22,10 @@ internal sealed record ForeignManager(string Program, string Evidence)
     public UnsupportedLayout Layout => new(
         $"{Program} manages this PostgreSQL server, as {Evidence} shows",
         Program == "Patroni"
-            ? "Describe the whole cluster instead: New-DrTopology discovers it. If that program was removed for "
-                + "good, delete that file."
-            : $"ZabbixDR does not support {Program}, which would act against a recovery. If it was removed for good, "
-                + "remove its settings from that file.");
+            ? "Describe the whole cluster instead: New-DrTopology discovers it. If that program was permanently "
+                + "removed, delete that file."
+            : $"ZabbixDR does not support {Program}, which would interfere with a recovery. If it was "
+                + "permanently removed, delete its settings from that file.");
 
     /// <summary>Looks for a manager in the node's files; null if there is none.</summary>
     /// <param name="node">The server's node.</param>
@@ -66,7 +66,7 @@ internal sealed record ForeignManager(string Program, string Evidence)
         return (await node.RunAsync(search, cancellation).ConfigureAwait(false)).ExitCode == 0;
     }
 
-    /// <error>A high-availability program manages the server that the topology declares as a single one.</error>
+    /// <error>A high-availability program manages the server that the topology declares as a single server.</error>
     private static DrException ServerManagedElsewhere(string node, UnsupportedLayout layout) => DrException.Of(
         DrErrorKind.Precondition,
         node,

@@ -51,7 +51,7 @@ internal sealed record ServerInstance(ForeignManager? Manager, DrException? Obje
         return new(manager, manager?.Refusal(node.Name) ?? difference);
     }
 
-    /// <error>The server that the topology declares as the single one is a standby of another.</error>
+    /// <error>The server that the topology declares as a single server is a standby of another server.</error>
     private static DrException ServerIsStandby(INode node, string file) => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,
@@ -59,12 +59,12 @@ internal sealed record ServerInstance(ForeignManager? Manager, DrException? Obje
         $"the server is a standby, as {file} shows, and another server may accept writes",
         "Give the role postgres to the primary in the topology file. If there is none, promote this server first.");
 
-    /// <error>The running server has another data directory, configuration or unit than the topology says.</error>
+    /// <error>The running server has a data directory, configuration or unit that differs from the topology.</error>
     private static DrException ServerDiffers(INode node, string socket, string key, string value) => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,
         "Comparing PostgreSQL with the topology",
-        $"postgres.{key} does not fit the server at {socket}, which has {value}",
+        $"postgres.{key} does not match the server at {socket}, which has {value}",
         $"If this is Zabbix's server, set postgres.{key} to that value. Otherwise correct postgres.port. "
             + "Then run Connect-DrDeployment again.");
 }

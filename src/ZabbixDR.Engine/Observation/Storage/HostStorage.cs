@@ -90,12 +90,12 @@ internal sealed record HostStorage(
     {
         _ when Topology.PgBackRest is null => "everything: there is no repository",
         (StoragePlace.DatabaseDisk, _) => "everything: the backups are on the database's own disk",
-        (StoragePlace.SameHost, _) => $"everything, unless the disk with the backups outlives {Host}",
+        (StoragePlace.SameHost, _) => $"everything, unless the disk with the backups survives the loss of {Host}",
         (_, null) => "the WAL that is not archived yet",
         (_, { ArchiveMode: PgArchiveMode.Off }) => "all changes since the last backup: archive_mode is off",
         (_, { LastArchivedTime: { } last }) =>
             $"the commits of the last {Ages.Text(archiver.ObservedAt - last)}, which are not archived yet",
-        _ => "the WAL that is not archived yet: none has been since the statistics were reset",
+        _ => "the WAL that is not archived yet: none has been archived since the statistics were reset",
     };
 
     private static bool IsPathOn(RepositorySettings repository, string node) =>

@@ -42,7 +42,7 @@ internal sealed partial class CronFile(string path, byte[] content)
 
         string? Obstacle(OldCronJob job) => job switch
         {
-            { Line: 0 } => "it is a script, not a line of a table: remove it by hand",
+            { Line: 0 } => "it is a script, not a crontab line: remove it by hand",
             _ when IsMoreOften(job.Jobs) => "it runs more often than the scheduled job; see schedule in the topology",
             _ when host.Node.Roles.Count == 0 && job.Jobs.Contains(DrScheduledJob.Configuration) =>
                 "it copies files of the management host, which is not a node",

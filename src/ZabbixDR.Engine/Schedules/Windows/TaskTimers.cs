@@ -81,8 +81,8 @@ internal sealed class TaskTimers(string deployment, TaskService service) : JobTi
     /// <summary>Why a task cannot rely on this path of PowerShell; null if it can.</summary>
     public static string? PowerShellObstacle(string program) =>
         program.Contains(@"\WindowsApps\", StringComparison.OrdinalIgnoreCase)
-            ? $"{program} is gone after the next update of PowerShell, as with each Store or MSIX package. Install "
-                + "PowerShell from its MSI or ZIP file, and run Install-DrSchedule there."
+            ? $"{program} will no longer exist after the next PowerShell update, as with any Store or MSIX "
+                + "package. Install PowerShell from its MSI or ZIP file, and run Install-DrSchedule there."
             : null;
 
     /// <summary>Why a job could not open a path on a share; null if it could, or if that is no share.</summary>

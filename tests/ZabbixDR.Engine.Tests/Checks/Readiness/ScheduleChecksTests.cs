@@ -75,7 +75,7 @@ public sealed class ScheduleChecksTests
     [Theory]
     [InlineData(DrScheduleResult.Failed, "ERROR: NotReady: backup.age.", CheckStatus.Pass)]
     [InlineData(DrScheduleResult.Failed, "ERROR: Unknown: node.room.", CheckStatus.Pass)]
-    [InlineData(DrScheduleResult.Running, "it failed, and runs again now", CheckStatus.Pass)]
+    [InlineData(DrScheduleResult.Running, "it failed, and is being retried now", CheckStatus.Pass)]
     [InlineData(DrScheduleResult.Failed, "ERROR: The specified module 'ZabbixDR' was not loaded", CheckStatus.Warn)]
     [InlineData(DrScheduleResult.Failed, "ERROR: Running the hook failed: 1. NotReady: backup.age.", CheckStatus.Warn)]
     public void The_readiness_job_is_at_fault_only_if_it_may_have_told_nobody(
