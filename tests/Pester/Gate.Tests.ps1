@@ -58,7 +58,7 @@ Describe 'The readiness gate' {
             'Skipped backup.age: The newest backup is recent'
             'Skipped configuration.current: The newest configuration archive has the current files of the services'
             'Skipped node.room on here-1: The file systems of the node have free space'
-            'Passed node.clock on here-1: The clock of the node is right'
+            'Passed node.clock on here-1: The node''s clock is correct'
         )
     }
 

@@ -25,6 +25,6 @@ internal static class Acceptances
         var day = ReadinessSection.DayOf(accepted.Until);
         return now - accepted.Until < TimeSpan.FromSeconds(1)
             ? marked with { IsAccepted = true }
-            : marked with { Finding = $"{check.Finding} (its acceptance ended on {day}: {marked.AcceptedReason})" };
+            : marked with { Finding = $"{check.Finding} (its acceptance expired on {day}: {marked.AcceptedReason})" };
     }
 }

@@ -17,7 +17,7 @@ internal static class MissingParts
             topology => !Has(topology, NodeRole.Postgres),
             "node with the role postgres",
             "Zabbix's database is neither checked nor backed up",
-            "Add the PostgreSQL nodes to the topology file, and connect again. A Zabbix on MySQL, MariaDB or Oracle "
+            "Add the PostgreSQL nodes to the topology file, and connect again. Zabbix on MySQL, MariaDB or Oracle "
             + "is not supported."),
         .. OfAnyLayout(LayoutAdvice.Cluster),
         new(
@@ -25,8 +25,8 @@ internal static class MissingParts
             topology => !Has(topology, NodeRole.Etcd),
             "node with the role etcd",
             "Patroni's DCS is not checked, and no recovery that needs it can start",
-            "Add etcd's members and the section etcd to the topology file, and connect again. Patroni with another "
-                + "DCS than etcd is not supported."),
+            "Add etcd's members and the etcd section to the topology file, and connect again. Patroni with a DCS other "
+                + "than etcd is not supported."),
         new(
             ["etcd.snapshot-age", "recovery.etcd-snapshot"],
             topology => topology.Etcd is { SnapshotDirectory: null },
@@ -37,7 +37,7 @@ internal static class MissingParts
             ["recovery.failover"],
             topology => topology.NodesWith(NodeRole.Postgres).DistinctBy(node => node.Site).Count() == 1,
             "PostgreSQL server at a second site",
-            "the loss of one site ends the service",
+            "the loss of one site takes the service down",
             "Add a standby at another site, or correct the sites of the nodes.",
             CheckStatus.Warn),
     ];
@@ -64,15 +64,15 @@ internal static class MissingParts
         new(
             ["backup.exists", "recovery.point-in-time", "stanza"],
             topology => topology.PgBackRest is null,
-            "section pgbackrest",
+            "pgbackrest section",
             "there is no backup from which ZabbixDR could recover the database",
-            "Add the section pgbackrest with a stanza and a repository, and connect again. If pgBackRest is not set "
+            "Add a pgbackrest section with a stanza and a repository, and connect again. If pgBackRest is not set "
                 + "up yet, run Install-PgBackRestConfiguration, Initialize-PgBackRestStanza -SkipCheck, "
                 + $"{advice.ArchivingWithRestart} and Invoke-PgBackRestBackup Full."),
         new(
             ["configuration.age", "recovery.rebuild"],
             topology => topology.Configuration is null,
-            "section configuration",
+            "configuration section",
             "no archive is kept from which a lost host could be rebuilt",
             "Set configuration.directory, connect again, and run Backup-DrConfiguration and Install-DrSchedule."),
         new(

@@ -209,11 +209,11 @@ public static class ReadinessChecks
             : $"The ids are: {string.Join(", ", groups.Select(group => $"{group.Key}.*"))}";
     }
 
-    /// <error>-Exclude leaves no readiness check.</error>
+    /// <error>-Exclude leaves no readiness check to run.</error>
     private static DrException ReadinessChecksExcluded() => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
         "Choosing the readiness checks",
-        "-Exclude leaves none",
+        "-Exclude leaves no check to run",
         "Exclude fewer checks, or name more with -Id.");
 }

@@ -105,7 +105,7 @@ public static class TestFrontends
         null,
         "Looking for the frontends",
         $"{topology.Path} names none",
-        $"Set {LayoutAdvice.Of(topology).FrontendKey} in the topology file, or give -Uri.");
+        $"Set {LayoutAdvice.Of(topology).FrontendKey} in the topology file, or specify -Uri.");
 
     /// <error>There is neither a credential nor an API token for the frontend.</error>
     private static DrException FrontendLoginMissing() => DrException.Of(
@@ -113,7 +113,7 @@ public static class TestFrontends
         null,
         "Preparing the login at the frontend",
         "there is neither a credential nor an API token",
-        "Give -Credential, or set zabbix.apiToken in the topology file.");
+        "Specify -Credential, or set zabbix.apiToken in the topology file.");
 
     /// <error>The frontend's URL is not https, so the login was not sent.</error>
     private static DrException FrontendWithoutTls(Uri frontend) => DrException.Of(

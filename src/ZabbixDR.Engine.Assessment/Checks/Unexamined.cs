@@ -13,7 +13,7 @@ internal static class Unexamined
             : $"none of {string.Join(", ", state.Servers)} answers as the only primary";
         return state.Primary?.Postgres.Failure is { } failure
             ? Verdict.Unknown(failure, expected)
-            : Verdict.Unknown(null, finding, "Get-DrScenario tells what has happened.") with { Expected = expected };
+            : Verdict.Unknown(null, finding, "Get-DrScenario shows what has happened.") with { Expected = expected };
     }
 
     /// <summary>The row of a subject that cannot be tried in a deployment that is set up like this one.</summary>
@@ -35,12 +35,13 @@ internal static class Unexamined
     /// <summary>The row of a check that needs Patroni's dynamic configuration, where no member returned it.</summary>
     public static DrCheck Patroni(DeploymentState state, string expected)
     {
-        const string Remedy = "Get-PatroniCluster shows which members answer, and Test-EtcdEndpoint the state of etcd.";
+        const string Remedy =
+            "Get-PatroniCluster shows which members answer, and Test-EtcdEndpoint shows the state of etcd.";
         var failures = state.Servers.Where(server => server.Patroni.Failure is not null)
             .Select(server => $"{server}: {server.Patroni.Failure!.Finding}");
         var finding = state.Patroni is { } cluster
             ? cluster.Reason ?? "no member returned Patroni's dynamic configuration"
-            : $"no member of Patroni answers ({string.Join("; ", failures)})";
+            : $"no Patroni member answers ({string.Join("; ", failures)})";
         return Verdict.Unknown(null, finding, Remedy) with { Expected = expected };
     }
 

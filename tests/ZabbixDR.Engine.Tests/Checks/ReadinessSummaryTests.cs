@@ -65,7 +65,7 @@ public sealed class ReadinessSummaryTests
 
         Assert.Equal((true, "found", "new storage"), (last.IsAccepted, last.Finding, last.AcceptedReason));
         Assert.True(ReadinessSummary.Of([last]).IsReady);
-        Assert.Equal("found (its acceptance ended on 2027-03-31: new storage)", ended.Finding);
+        Assert.Equal("found (its acceptance expired on 2027-03-31: new storage)", ended.Finding);
         Assert.False(ReadinessSummary.Of([ended]).IsReady);
     }
 

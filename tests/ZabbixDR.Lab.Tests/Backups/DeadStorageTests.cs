@@ -98,12 +98,12 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
 
         var found = await TypeAsync(Check);
 
-        Assert.Contains("another server had this timeline", found, StringComparison.Ordinal);
+        Assert.Contains("another server used this timeline", found, StringComparison.Ordinal);
         Assert.Contains("Invoke-PatroniSwitchover", found, StringComparison.Ordinal);
         for (var segment = 0; segment < 6; segment++)
             await Lab.QueryAsync("pg-siteA", "zabbix", "SELECT pg_create_restore_point('next'), pg_switch_wal()");
         await UntilAsync("(Get-PgArchiverStatus).IsFailing", "True");
-        Assert.Contains("another server had this timeline", await TypeAsync(Check), StringComparison.Ordinal);
+        Assert.Contains("another server used this timeline", await TypeAsync(Check), StringComparison.Ordinal);
         await TypeAsync("Invoke-PatroniSwitchover; Invoke-PgBackRestBackup Full");
         Assert.Contains("Pass", await TypeAsync(Check), StringComparison.Ordinal);
     }

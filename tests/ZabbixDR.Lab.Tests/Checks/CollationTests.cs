@@ -29,7 +29,7 @@ public sealed class CollationTests(LabFixture fixture, ITestOutputHelper output)
         await ExpectErrorAsync("Invoke-PgRestoreDrill -Latest", "REINDEX");
         await ExpectAsync("(Test-DrReadiness recovery.drill).Finding", "failed in drill.amcheck");
         await ExpectAsync("Get-DrStatus", "DRILL FAILED");
-        await ExpectAsync("Restore-PgPointInTime -Latest", "another collation version");
+        await ExpectAsync("Restore-PgPointInTime -Latest", "a different collation version");
 
         var primary = await Lab.LeaderAsync();
         var remedy = await TypeAsync("(Test-DrReadiness cluster.collation)[0].Remediation");

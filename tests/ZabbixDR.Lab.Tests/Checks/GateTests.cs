@@ -47,7 +47,7 @@ public sealed class GateTests(LabFixture fixture, ITestOutputHelper output) : IC
             (await hosts.GateAsync("recovery.data-directory, lock.free")).Cases,
             test => Is(test, "recovery.data-directory on pg-siteA"));
         Assert.Equal("Failed", unrecorded.Status);
-        Assert.Contains("operate: sudo refuses the login user", unrecorded.Message, StringComparison.Ordinal);
+        Assert.Contains("Operate profile: sudo refuses the login user", unrecorded.Message, StringComparison.Ordinal);
         await hosts.ManageAsync("Publish-DrReadiness");
         Assert.DoesNotContain((await hosts.GateAsync()).Cases, test => test.Status == "Failed");
 
@@ -61,7 +61,7 @@ public sealed class GateTests(LabFixture fixture, ITestOutputHelper output) : IC
 
         await ShellAsync(
             PipelineHosts.Agent, $"sed -i '/^readiness:/a\\  maxRecordAge: 1s' {PipelineHosts.AgentTopology}");
-        await AssertRedAsync(hosts, ("schedule.restore-drill", "counts for 1 s"));
+        await AssertRedAsync(hosts, ("schedule.restore-drill", "is valid for only 1 s"));
     }
 
     private static bool Is(GateCase test, string name) =>

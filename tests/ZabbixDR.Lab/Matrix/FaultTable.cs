@@ -9,7 +9,7 @@ internal static class FaultTable
     private const string NoSpace =
         @"disk space|no space|space left|(disk|file system).* full\b|[\d.]+ ?\w*B (is |are )?free|\bfree: .*\d %";
     private const string Password = "authentication failed|invalid user"
-        + "|(wrong|another) password|password (is|was) (wrong|refused)|refuses the password";
+        + "|(wrong|another) password|password (is|was) (wrong|refused)|refuses the password|differs from DBPassword";
     private const string Expired = "certificate.*(expir|verify failed)|expir.*certificate";
     private const string Expiring = @"certificate.*(expir|\bends\b|valid until|valid for)|expir.*certificate";
     private const string Missing = @"no such file|not found|is missing|not installed|does not exist|203/EXEC"

@@ -24,7 +24,7 @@ namespace ZabbixDR.Engine.Checks.Diagnosis;
 /// <check id="archiving.mode-off">archive_mode is off.</check>
 /// <check id="archiving.no-timeout">archive_timeout is 0, so WAL can wait for hours.</check>
 /// <check id="archiving.overridden">ALTER SYSTEM overrides an archiving setting of Patroni.</check>
-/// <check id="archiving.restart-pending">A new archive_mode waits for a restart of PostgreSQL.</check>
+/// <check id="archiving.restart-pending">A change of archive_mode needs a restart of PostgreSQL.</check>
 /// </checks>
 internal sealed class ArchivingDiagnosis : ICheck
 {
@@ -96,7 +96,7 @@ internal sealed class ArchivingDiagnosis : ICheck
         return origins.Any(origin => origin is { Name: "archive_mode", PendingRestart: true })
             ? look.Fault(
                 "restart-pending",
-                "archive_mode is off, and a new value waits for a restart of PostgreSQL",
+                "archive_mode is off, and the new value is pending a restart of PostgreSQL",
                 "Run Enable-PgWalArchiving -Restart. A reload is not enough for archive_mode.")
             : look.Fault(
                 "mode-off",
@@ -183,7 +183,7 @@ internal sealed class ArchivingDiagnosis : ICheck
         var last = ConsoleLine.LastError(lines ?? []) is { } logged
             ? logged with { Text = ServiceError.Of(logged.Text, isPermanent: false).Line }
             : null;
-        var found = last is null ? "no error of pgBackRest" : $"[{last.Code:000}] {last.Text}";
+        var found = last is null ? "no pgBackRest error" : $"[{last.Code:000}] {last.Text}";
         look.Saw(LayoutAdvice.Of(context.Deployment.Topology).Logs, failure?.Message ?? found);
         return last;
 
@@ -203,8 +203,8 @@ internal sealed class ArchivingDiagnosis : ICheck
         {
             return look.Doubt(
                 "behind",
-                $"{archiver.WaitingCount} segments ({ByteSize.ToText(archiver.WaitingBytes)}) wait to be archived, "
-                + $"the oldest for {archiver.OldestWaiting?.TotalMinutes:0} min",
+                $"{archiver.WaitingCount} segments ({ByteSize.ToText(archiver.WaitingBytes)}) are waiting to "
+                + $"be archived, the oldest for {archiver.OldestWaiting?.TotalMinutes:0} min",
                 "The repository is slower than the database. Check its load, and the options process-max and "
                 + "archive-async.");
         }
@@ -213,7 +213,8 @@ internal sealed class ArchivingDiagnosis : ICheck
         {
             return look.Doubt(
                 "no-timeout",
-                "archive_timeout is 0: a segment waits until it is full, so a quiet database can lose hours",
+                "archive_timeout is 0: a segment is archived only when it is full, so a quiet database can lose "
+                    + "hours of changes",
                 "Run Enable-PgWalArchiving. It sets 60 s.");
         }
 
@@ -221,7 +222,7 @@ internal sealed class ArchivingDiagnosis : ICheck
             .ConfigureAwait(false);
         return limit is null ? null : look.Doubt(
             "may-drop",
-            $"archive-push-queue-max is {ByteSize.ToText(limit.Value)}: if more WAL waits, pgBackRest drops it, "
+            $"archive-push-queue-max is {ByteSize.ToText(limit.Value)}: if more WAL is queued, pgBackRest drops it, "
             + "and the archive has a gap",
             "Remove it from pgbackrest.conf, unless a full disk is worse for you than a gap.");
     }

@@ -13,18 +13,18 @@ namespace ZabbixDR.Engine.Checks.Diagnosis;
 /// </summary>
 /// <checks commands="Debug-DrDeployment">
 /// <check id="s3">The object store was not checked: the status is Skipped or Error.</check>
-/// <check id="s3.ok">The keys of the node open the bucket.</check>
+/// <check id="s3.ok">The node's keys give access to the bucket.</check>
 /// <check id="s3.bucket-missing">The object store has no such bucket.</check>
 /// <check id="s3.certificate">The node does not trust the certificate of the object store.</check>
 /// <check id="s3.clock-skew">The clocks of the node and the object store differ too much.</check>
 /// <check id="s3.curl-missing">curl is not installed, so the connection cannot be checked.</check>
-/// <check id="s3.denied">The access key may not list the bucket.</check>
+/// <check id="s3.denied">The access key is not allowed to list the bucket.</check>
 /// <check id="s3.key-unknown">The object store does not know the access key.</check>
 /// <check id="s3.name-unknown">The node cannot resolve the name of the endpoint.</check>
 /// <check id="s3.no-answer">The request to the object store failed for another reason.</check>
 /// <check id="s3.no-tls">The endpoint does not speak TLS correctly.</check>
 /// <check id="s3.refused">The object store refused pgBackRest for another reason.</check>
-/// <check id="s3.region-wrong">The bucket is in another region.</check>
+/// <check id="s3.region-wrong">The bucket is in a different region.</check>
 /// <check id="s3.secret-wrong">The secret of the access key is wrong.</check>
 /// <check id="s3.settings-differ">The node's settings for the object store differ from the topology.</check>
 /// <check id="s3.silent">The endpoint does not answer in time.</check>
@@ -91,7 +91,7 @@ internal sealed class S3Diagnosis : ICheck
 
         return (drift, fault) switch
         {
-            (null, null) => [look.Fine($"the keys of the node open the bucket {store.Bucket}")],
+            (null, null) => [look.Fine($"the node's keys give access to the bucket {store.Bucket}")],
             ({ } one, null) => [one],
             (null, { } one) => [one],
             var (first, second) => [first, second with { CausedBy = first.Id }],
@@ -134,17 +134,18 @@ internal sealed class S3Diagnosis : ICheck
         7 => look.Fault(
             "unreachable",
             $"nothing accepts connections at {address}: {error}",
-            "Check whether the store runs, repo-storage-port, and firewalls between them."),
+            "Check that the store is running. Also check repo-storage-port, and any firewall between the node "
+                + "and the store."),
         28 => look.Fault(
             "silent",
             $"{address} does not answer: {error}",
-            "Check whether the store runs, and firewalls that drop packets. "
-            + "Until then, archiving waits and WAL accumulates on the primary."),
+            "Check that the store is running, and that no firewall drops packets. Until it answers, archiving stalls "
+                + "and WAL accumulates on the primary."),
         58 or 60 or 77 => look.Fault(
             "certificate",
             $"the node does not trust the certificate of {name}: {error}",
             "Set repo-storage-ca-file to the CA certificate of the store, or renew the certificate. "
-            + "Do not use repo-storage-verify-tls=n: anybody between them could read the backups."),
+            + "Do not use repo-storage-verify-tls=n: a man in the middle could read the backups."),
         35 or 56 => look.Fault(
             "no-tls",
             $"{address} does not speak TLS correctly: {error}",
@@ -154,7 +155,7 @@ internal sealed class S3Diagnosis : ICheck
             "curl-missing",
             "curl is not installed, so the connection to the store cannot be checked",
             "Install curl on the node."),
-        _ => look.Fault("no-answer", $"{address} did not answer curl: {error}", "See the error message of curl."),
+        _ => look.Fault("no-answer", $"{address} did not respond to curl: {error}", "See curl's error message."),
     };
 
     // S3 refuses a request whose time differs by 15 minutes (RequestTimeTooSkewed in the Amazon S3 API reference).

@@ -27,19 +27,19 @@ internal sealed partial record S3Refusal(string Id, Func<ObjectStoreOnNode, stri
             $"Create the bucket. If its name is wrong: {Correct}"),
         ["AuthorizationHeaderMalformed"] = new(
             "region-wrong",
-            store => $"{store.Endpoint} expects another region than {store.Region}",
-            $"The answer in Evidence names the region. {Correct}"),
+            store => $"{store.Endpoint} expects a region other than {store.Region}",
+            $"The response in Evidence names the region. {Correct}"),
         ["PermanentRedirect"] = new(
             "region-wrong",
-            store => $"the bucket {store.Bucket} is in another region than {store.Region}",
-            $"The answer in Evidence names the endpoint. {Correct}"),
+            store => $"the bucket {store.Bucket} is in a region other than {store.Region}",
+            $"The response in Evidence names the endpoint. {Correct}"),
         ["RequestTimeTooSkewed"] = new(
             "clock-skew",
             store => $"the clock of the node differs too much from the clock of {store.Endpoint}",
             "See chronyc tracking or timedatectl on the node."),
         ["AccessDenied"] = new(
             "denied",
-            store => $"the access key may not list the bucket {store.Bucket}",
+            store => $"the access key is not allowed to list the bucket {store.Bucket}",
             "Its policy must allow s3:ListBucket for the bucket, and s3:GetObject, s3:PutObject and s3:DeleteObject "
             + "for its content."),
     };

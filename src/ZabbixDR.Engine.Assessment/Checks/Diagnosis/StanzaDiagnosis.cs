@@ -12,7 +12,7 @@ namespace ZabbixDR.Engine.Checks.Diagnosis;
 /// </summary>
 /// <checks commands="Debug-DrDeployment">
 /// <check id="stanza">The stanza was not checked (Skipped, Error), or the topology has none (Fail).</check>
-/// <check id="stanza.ok">The configuration and the stanza fit the running server.</check>
+/// <check id="stanza.ok">The configuration and the stanza match the running server.</check>
 /// <check id="stanza.configuration-doubtful">pgBackRest warns about an option of its configuration.</check>
 /// <check id="stanza.configuration-missing">The node has no pgBackRest configuration.</check>
 /// <check id="stanza.configuration-refused">pgBackRest rejects its configuration.</check>
@@ -23,7 +23,7 @@ namespace ZabbixDR.Engine.Checks.Diagnosis;
 /// <check id="stanza.denied">Access to the stanza in the repository is denied.</check>
 /// <check id="stanza.missing">The repository does not have the stanza.</check>
 /// <check id="stanza.no-standby">backup-standby=y is set, but no standby can be used.</check>
-/// <check id="stanza.other-database">The stanza belongs to a database with another system identifier.</check>
+/// <check id="stanza.other-database">The stanza belongs to a database with a different system identifier.</check>
 /// <check id="stanza.other-version">The stanza belongs to another major version of PostgreSQL.</check>
 /// <check id="stanza.passphrase-wrong">The node's passphrase or keys do not open the repository.</check>
 /// <check id="stanza.port-differs">pg1-port is not the port of the server.</check>
@@ -44,7 +44,7 @@ internal sealed class StanzaDiagnosis : ICheck
 
     public string Id => "stanza";
 
-    public string Title => "pgBackRest's configuration and stanza fit the running servers";
+    public string Title => "pgBackRest's configuration and stanza match the running servers";
 
     public string? NotApplicable(DrTopology topology) => topology.PgBackRest is null
         ? "the topology file has no pgbackrest"
@@ -84,7 +84,7 @@ internal sealed class StanzaDiagnosis : ICheck
                 ?? await CheckAcceptedAsync(look, deployment, configuration, cancellation).ConfigureAwait(false)
                 ?? await CheckServerAsync(look, deployment, configuration, cancellation).ConfigureAwait(false)
                 ?? await CheckStandbyAsync(look, context, configuration, cancellation).ConfigureAwait(false)
-                ?? look.Fine($"{configuration.Path} fits the running server");
+                ?? look.Fine($"{configuration.Path} matches the running server");
         }
         catch (DrException failure)
         {
@@ -127,7 +127,7 @@ internal sealed class StanzaDiagnosis : ICheck
         return file is null ? null : look.Fault(
             "stopped",
             $"somebody ran pgbackrest stop: the file {directory}/{file} blocks backups and archiving",
-            $"Find out why. Then run as {user} on the node: pgbackrest {option}start");
+            $"Find out why. Then run this as {user} on the node: pgbackrest {option}start");
     }
 
     private static async Task<DrCheck?> CheckAcceptedAsync(
@@ -145,7 +145,7 @@ internal sealed class StanzaDiagnosis : ICheck
             : look.Doubt(
                 "configuration-doubtful",
                 $"pgBackRest reports about {configuration.Path}: {said}",
-                "Correct the option: pgBackRest ignores what it does not know.");
+                "Correct the option: pgBackRest ignores options that it does not recognize.");
     }
 
     private static async Task<DrCheck?> CheckServerAsync(
@@ -178,7 +178,7 @@ internal sealed class StanzaDiagnosis : ICheck
         DrCheck Differs(string id, string option, string? configured, string setting, string actual) => look.Fault(
             id,
             $"{option} in {configuration.Path} is {configured ?? "not set"}, but {setting} of the server is {actual}",
-            $"Correct the section postgres in the topology file if it is wrong. Then: {Install}");
+            $"Correct the postgres section in the topology file if it is wrong. Then: {Install}");
     }
 
     private static async Task<DrCheck?> CheckStandbyAsync(
@@ -247,12 +247,12 @@ internal sealed class StanzaDiagnosis : ICheck
                 return look.Fault(
                     "other-database",
                     $"the stanza in repository {repository} belongs to the database {stanza.SystemIdentifier}, "
-                    + $"the system identifier of the server is {place.SystemIdentifier}",
+                    + $"but the system identifier of the server is {place.SystemIdentifier}",
                     InitializeStanza.RemedyForOtherDatabase(stanza, place.Version));
             }
         }
 
-        return look.Fine($"the stanza {deployment.PgBackRest.Stanza} is in every repository and fits the database");
+        return look.Fine($"the stanza {deployment.PgBackRest.Stanza} is in every repository and matches the database");
     }
 
     private static string IdOf(DrException failure) => (failure.Id, failure.Kind) switch

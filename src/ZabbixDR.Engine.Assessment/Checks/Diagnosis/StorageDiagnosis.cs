@@ -15,7 +15,7 @@ namespace ZabbixDR.Engine.Checks.Diagnosis;
 /// <check id="storage.denied">The database user cannot access the repository's path.</check>
 /// <check id="storage.full">The file system has almost no disk space, or no inodes, left.</check>
 /// <check id="storage.hangs">Access to the repository's path hangs.</check>
-/// <check id="storage.mount-differs">Another file system is mounted than the topology names.</check>
+/// <check id="storage.mount-differs">The mounted file system is not the one in the topology.</check>
 /// <check id="storage.not-mounted">The repository's file system is not mounted.</check>
 /// <check id="storage.not-writable">The database user owns the repository, but cannot write to it.</check>
 /// <check id="storage.owner-differs">Files of the repository belong to another user.</check>
@@ -95,12 +95,12 @@ internal sealed class StorageDiagnosis : ICheck
     }
 
     private static string IfGone(RepositorySettings repository) =>
-        repository.Mount is null ? "" : $"If it does not return, run {DismountRepository.ForceCommand(repository)}.";
+        repository.Mount is null ? "" : $"If it does not come back, run {DismountRepository.ForceCommand(repository)}.";
 
     private static string WhenHanging(RepositorySettings repository) => repository.Server is { } server
         ? $"Bring the file server {server} back. Until then, every access hangs, and so does archiving. "
             + IfGone(repository)
-        : $"See the kernel log of the node, and the device. {IfGone(repository)}".TrimEnd();
+        : $"Check the node's kernel log and the device. {IfGone(repository)}".TrimEnd();
 
     private static async Task<DrCheck?> CheckServerAsync(
         Look look, RepositorySettings repository, CancellationToken cancellation)
@@ -128,7 +128,7 @@ internal sealed class StorageDiagnosis : ICheck
         return closed is null ? null : look.Fault(
             "server-silent",
             $"the node cannot connect to the file server {server}: {closed}",
-            $"Check whether the server runs, and whether a firewall blocks TCP {NfsPort}. "
+            $"Check whether the server is running, and whether a firewall blocks TCP {NfsPort}. "
             + $"On the server, exportfs -v must list {repository.Export} for this node. {IfGone(repository)}");
     }
 
@@ -184,7 +184,7 @@ internal sealed class StorageDiagnosis : ICheck
                 : look.Fault(
                     "denied",
                     $"{user} cannot access {path}: {described.Error.Trim()}",
-                    $"Give {user} permission for every directory above it.");
+                    $"Give {user} access to every parent directory.");
         }
 
         if (closed is not { } found || found.Folder != path)
@@ -198,7 +198,7 @@ internal sealed class StorageDiagnosis : ICheck
                 "read-only",
                 $"the file system of {path} is mounted read-only",
                 "See the kernel log of the node: a file system becomes read-only after an error. "
-                + "Then mount it for writing.");
+                + "Then remount it read-write.");
         }
 
         var owner = described.Output.Split(':')[0];

@@ -101,12 +101,12 @@ internal sealed record ManagementRecord
     /// <summary>The content of the file.</summary>
     public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, s_json);
 
-    /// <error>The record of the management host's results is damaged, or a later version has written it.</error>
+    /// <error>The record of the management host's results is damaged, or a later version wrote it.</error>
     private static DrException ManagementRecordUnreadable(string node, string path, Exception? cause) => DrException.Of(
         DrErrorKind.InvalidData,
         node,
         $"Reading {path}",
-        "the file is damaged, or a later version of the module has written it",
+        "the file is damaged, or a later version of the module wrote it",
         "Use the same version of the module here as on the management host, and run Publish-DrReadiness there.",
         cause);
 }

@@ -78,11 +78,11 @@ public static class PublishReadiness
                 : (await DrException.TryAsync(read).ConfigureAwait(false)).Value;
     }
 
-    /// <error>The topology is that of the profile Observe, which changes nothing.</error>
+    /// <error>The topology is for the Observe profile, which is read-only.</error>
     private static DrException ObserverCannotPublish(DrTopology topology) => DrException.Of(
         DrErrorKind.Precondition,
         null,
         "Publishing the results of the management host",
-        $"{topology.Path} has postgres.monitorUser, so it is for the profile Observe",
+        $"{topology.Path} has postgres.monitorUser, so it is for the Observe profile",
         "Run it on the management host, with the topology file that the scheduled jobs use.");
 }

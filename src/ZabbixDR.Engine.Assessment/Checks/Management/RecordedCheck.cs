@@ -7,8 +7,9 @@ namespace ZabbixDR.Engine.Checks.Management;
 /// <param name="check">The check as the management host does it.</param>
 internal sealed class RecordedCheck(ICheck check) : ICheck
 {
-    private const string Remedy = "On the management host, Get-DrSchedule shows whether the job Readiness runs, and "
-        + "Install-DrSchedule installs or updates it. Publish-DrReadiness there writes the record now.";
+    private const string Remedy = "On the management host, Get-DrSchedule shows whether the Readiness job is "
+        + "running, and Install-DrSchedule installs or updates it. To write the record now, run "
+        + "Publish-DrReadiness there.";
 
     // These are about the files and jobs of the management host.
     private static readonly string[] s_ofHost =
@@ -109,15 +110,17 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
         var (subject, age) = ($"the record of the management host {record.Host}", now - record.At);
         if (age > limit)
         {
-            return $"{subject} is {Ages.Text(age)} old, and counts for {Ages.Text(limit)} (readiness.maxRecordAge)";
+            return $"{subject} is {Ages.Text(age)} old, but is valid for only {Ages.Text(limit)} "
+                + "(readiness.maxRecordAge)";
         }
 
         if (ClockSkew.IsInFuture(record.At, now))
         {
-            return $"{subject} is dated {Ages.Text(-age)} ahead: the clock is wrong there or here";
+            return $"{subject} is dated {Ages.Text(-age)} in the future: the clock is wrong on that host "
+                + "or on this one";
         }
 
-        return record.Results.Any(result => result.Id == id) ? null : $"{subject} does not have this check";
+        return record.Results.Any(result => result.Id == id) ? null : $"{subject} does not include this check";
     }
 
     /// <summary>The results of a check in a record. Each says where it comes from.</summary>
@@ -188,10 +191,10 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
 
     private static DrCheck OtherSettings(ManagementRecord record) => Verdict.Warn(
         null,
-        "the same section readiness",
-        "another one",
-        $"this topology file has other thresholds or accepted findings than that of {record.Host}",
-        $"Copy the section readiness from one file to the other. {Where(record)}");
+        "the same readiness section",
+        "a different one",
+        $"the thresholds or accepted findings in this topology file differ from those on {record.Host}",
+        $"Copy the readiness section from one file to the other. {Where(record)}");
 
     // Monitoring may run on the management host itself, where it reads the files.
     private static bool IsManagementHost(DrTopology topology) =>

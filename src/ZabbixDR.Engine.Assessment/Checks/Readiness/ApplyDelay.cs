@@ -13,7 +13,7 @@ internal sealed class ApplyDelay : Check<IReadOnlyList<NodeAnswer<string>>>
 
     public override string Title => "No standby that may be promoted delays its replay";
 
-    public override string Tries => "Reads the recovery_min_apply_delay in force on each server.";
+    public override string Tries => "Reads the recovery_min_apply_delay in effect on each server.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
 

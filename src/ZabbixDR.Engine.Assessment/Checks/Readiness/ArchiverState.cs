@@ -18,7 +18,7 @@ internal sealed class ArchiverState : StateCheck
     public override string Title => "The primary archives its WAL";
 
     public override string Tries =>
-        "Reads the outcome of the last archive_command on the primary, and the archiving settings in force on each "
+        "Reads the outcome of the last archive_command on the primary, and the archiving settings in effect on each "
         + "standby.";
 
     public override StateParts Parts => StateParts.ServerDetails;
@@ -66,7 +66,8 @@ internal sealed class ArchiverState : StateCheck
         }
 
         var remedy = archiver.ArchiveTimeout is null
-            ? "Run Enable-PgWalArchiving: it sets archive_timeout. Without it, a segment waits until it is full."
+            ? "Run Enable-PgWalArchiving: it sets archive_timeout. Without it, a segment is archived only "
+                + "when it is full."
             : Remedy;
         var result = archiver.LastArchivedTime is { } archived
             ? Verdict.OfAge(
@@ -79,7 +80,7 @@ internal sealed class ArchiverState : StateCheck
                     + "PostgreSQL ignores archive_timeout until it restarts.") with
             { Expected = expected }
             : Verdict.Fail(archiver.Node, expected, "never", "no WAL has been archived yet", remedy);
-        const string NoTimeout = "archive_timeout is 0: after a quiet time, the archive can be hours behind";
+        const string NoTimeout = "archive_timeout is 0: after an idle period, the archive can be hours behind";
         return result.Status == CheckStatus.Pass && archiver.ArchiveTimeout is null
             ? Verdict.Warn(archiver.Node, expected, "no archive_timeout", NoTimeout, remedy)
             : result;
@@ -118,10 +119,10 @@ internal sealed class ArchiverState : StateCheck
             return Verdict.Fail(standby.Node, SameAsPrimary, "archive_mode off", Finding, Align);
         }
 
-        const string Differs = "after a failover, this standby archives with another command or library";
+        const string Differs = "after a failover, this standby archives with a different command or library";
         return (standby.ArchiveCommand, standby.ArchiveLibrary) == (primary.ArchiveCommand, primary.ArchiveLibrary)
             ? null
-            : Verdict.Warn(standby.Node, SameAsPrimary, "other settings", Differs, Align);
+            : Verdict.Warn(standby.Node, SameAsPrimary, "different settings", Differs, Align);
     }
 
     private static string When(DateTimeOffset? time) => time is { } known ? $"{known:u}" : "never";

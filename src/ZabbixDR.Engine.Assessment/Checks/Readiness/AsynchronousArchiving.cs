@@ -33,7 +33,7 @@ internal sealed class AsynchronousArchiving : NodeCheck<ArchivePush>
                 node.Name,
                 Expected,
                 "archive-async=n",
-                "while one repository fails, the others get no WAL either",
+                "while one repository is failing, the others get no WAL either",
                 "Set pgbackrest.archiveAsync to true, and run Install-PgBackRestConfiguration -Merge.");
         }
 
@@ -71,7 +71,7 @@ internal sealed class AsynchronousArchiving : NodeCheck<ArchivePush>
                 $"pgBackRest before {s_firstThatStops}",
                 said,
                 $"{said} stops at the first segment that a repository refuses, so the others get no later WAL",
-                "Remove a repository that fails from the topology, and run Install-PgBackRestConfiguration.");
+                "Remove the failing repository from the topology, and run Install-PgBackRestConfiguration.");
     }
 
     protected override IReadOnlyList<INode> Nodes(CheckContext context) => context.Servers;

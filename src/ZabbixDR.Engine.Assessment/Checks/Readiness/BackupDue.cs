@@ -10,10 +10,10 @@ internal sealed class BackupDue : Check<DueBackups>
 
     public override string Id => "backup.due";
 
-    public override string Title => "No recovery still lacks its full backup";
+    public override string Title => "No full backup is still due after a recovery";
 
     public override string Tries =>
-        "If a repository has no full backup of the primary's timeline, reads the journals for a recovery that ended "
+        "If a repository has no full backup of the primary's timeline, searches the journals for a recovery that ended "
         + "without its backup.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);

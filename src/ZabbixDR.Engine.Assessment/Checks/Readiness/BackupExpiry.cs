@@ -17,11 +17,11 @@ internal sealed class BackupExpiry : Check<IReadOnlyList<DrCheck>>
 
     public override string Id => "backup.expiry";
 
-    public override string Title => "A repository that keeps backups lets the others expire";
+    public override string Title => "Old backups expire in a repository that also has kept backups";
 
     public override string Tries =>
-        "Looks in pgbackrest info for unreadable marks, and for full sets that two backups have left beyond the "
-        + "retention. Compares the retention in the installed backup jobs with the topology's.";
+        "Looks in pgbackrest info for unreadable marks, and for full sets that are still past the retention after two "
+        + "more backups. Compares the retention in the installed backup jobs with the topology's.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology)
         ?? (topology.PgBackRest!.Repositories.Any(one => one.KeepsBackups) ? null : "no repository keeps backups");
@@ -52,18 +52,18 @@ internal sealed class BackupExpiry : Check<IReadOnlyList<DrCheck>>
         }
 
         var left = overdue.IsKept ? "the WAL after a kept backup" : overdue.Label;
-        var finding = $"nothing expires in {name}: {left} is beyond the retention of {retention.FullText}";
+        var finding = $"nothing expires in {name}: {left} is past the retention of {retention.FullText}";
         var fault = Verdict.Fail(
             null,
             Expected,
             "nothing expires",
             finding,
-            $"Run Remove-PgBackRestBackup -Repository {repository.Number}. pgBackRest alone removes no backup there, "
-            + "so take the backups with ZabbixDR's jobs or commands, and do not set expire-auto=n.");
+            $"Run Remove-PgBackRestBackup -Repository {repository.Number}. pgBackRest does not remove backups "
+            + "there by itself, so take the backups with ZabbixDR's jobs or commands, and do not set expire-auto=n.");
         return !sets.Exists(set => set is { HasPageErrors: true, IsPastRetention: false }) ? fault : fault with
         {
             Status = CheckStatus.Warn,
-            Finding = $"{finding}, and stays while later backups have page errors",
+            Finding = $"{finding}, and is retained as long as later backups have page errors",
             Remediation = "Watch the repository's disk space, and see backup.page-errors.",
         };
     }
@@ -74,9 +74,9 @@ internal sealed class BackupExpiry : Check<IReadOnlyList<DrCheck>>
         var wanted = KeepingJobs.RulesOf(repository);
         var installed = rules.FirstOrDefault(one => one.Split(',')[0] == wanted.Split(',')[0]);
         var finding = installed is null
-            ? $"the installed backup jobs let nothing expire in repository {repository.Number}"
-            : $"the installed backup jobs apply another retention to repository {repository.Number} than the "
-                + "topology's, and may remove backups that it keeps";
+            ? $"the installed backup jobs never expire anything in repository {repository.Number}"
+            : $"the installed backup jobs apply a retention to repository {repository.Number} that differs from the "
+                + "topology's, and may remove backups that the topology keeps";
         return installed == wanted
             ? null
             : Verdict.Fail(node, wanted, installed ?? "none", finding, "Run Install-DrSchedule.");

@@ -13,8 +13,8 @@ internal sealed class BackupLabels : Check<Fact<BackupHistory>>
     public override string Title => "No backup label is in the future";
 
     public override string Tries =>
-        "Compares the labels of the sets in each repository with the time in UTC. With the profile Operate, it also "
-        + "lists backup.history, where the labels of removed sets stay.";
+        "Compares the labels of the sets in each repository with the time in UTC. With the Operate profile, it also "
+        + "lists backup.history, where the labels of removed sets remain.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
 

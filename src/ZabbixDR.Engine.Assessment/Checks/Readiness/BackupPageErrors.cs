@@ -15,7 +15,7 @@ internal sealed class BackupPageErrors : StateCheck
     public override string Title => "The newest backup found no damaged page";
 
     public override string Tries =>
-        "Reads from pgbackrest info whether the newest set in each repository found a wrong page checksum.";
+        "Reads from pgbackrest info whether the newest set in each repository found an invalid page checksum.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
 

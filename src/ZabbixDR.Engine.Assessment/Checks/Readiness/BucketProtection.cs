@@ -9,12 +9,12 @@ internal sealed class BucketProtection : Check<(RepositorySettings Repository, F
 {
     private const string Expected = "versioning, and Object Lock with a default retention";
 
-    private const string Remedy = "Turn on versioning and Object Lock, with a default retention that is longer than "
-        + "the time between two full backups. Then take a full backup. Let a lifecycle rule remove older versions.";
+    private const string Remedy = "Enable versioning and Object Lock, with a default retention that is longer than "
+        + "the time between two full backups. Then take a full backup. Use a lifecycle rule to remove older versions.";
 
     public override string Id => "repository.protection";
 
-    public override string Title => "The backups in a bucket survive their deletion";
+    public override string Title => "The backups in a bucket are protected against deletion";
 
     public override string Tries =>
         "Asks each bucket for its versioning and Object Lock, and for the retention of the newest usable full set.";
@@ -87,11 +87,12 @@ internal sealed class BucketProtection : Check<(RepositorySettings Repository, F
         return read.Value switch
         {
             null when read.Unknown is { } failure => Verdict.Unknown(failure, Expected),
-            null => Verdict.Unknown(null, $"{name} was not asked: that needs its key, and the profile operate", Accept),
+            null =>
+                Verdict.Unknown(null, $"{name} was not queried: that needs its key and the Operate profile", Accept),
             { IsVersioned: false } =>
-                Warn("no versioning", $"{name} has no versioning: what a node's key deletes is gone", Remedy),
+                Warn("no versioning", $"{name} has no versioning: objects that a node's key deletes are lost", Remedy),
             { Mode: null } =>
-                Warn("versioning", $"{name} locks nothing: a key that may delete versions destroys it", Remedy),
+                Warn("versioning", $"{name} locks no objects: a key that can delete versions can destroy it", Remedy),
             { IsNewestLocked: null } when RepositoryRules.Unread(state).Contains(repository) =>
                 Verdict.Unknown(null, $"the backups in {name} could not be listed", "See stanza.status."),
             var known => Evaluate(name, known.Mode, known.Days, known.IsNewestLocked),
@@ -117,7 +118,7 @@ internal sealed class BucketProtection : Check<(RepositorySettings Repository, F
             return Warn(actual, $"{actual}, but its newest full backup is not locked", Remedy);
         }
 
-        const string Bypass = "Use the mode COMPLIANCE, or make sure that the nodes' key lacks that permission.";
+        const string Bypass = "Use COMPLIANCE mode, or make sure that the nodes' key lacks that permission.";
         return mode == "COMPLIANCE"
             ? Verdict.Pass(null, Expected, actual)
             : Warn(actual, $"{actual}, which a key with s3:BypassGovernanceRetention overrides", Bypass);

@@ -45,8 +45,8 @@ internal sealed class ChecksumFailures : Check<DeploymentState>
             (false, _) when state.Servers.Count > 1 => $"Then rebuild the standby: {reset}.",
             (_, { } standby) => $"If those tables can be read on {standby}, run Invoke-PatroniSwitchover "
                 + $"{state.MemberName(standby)}, Invoke-PgBackRestBackup -Type Full and {reset}.",
-            _ => $"No undamaged standby follows: Restore-PgPointInTime -Latest -Node {server} recovers the database "
-                + "from the newest backup without damaged pages.",
+            _ => $"No undamaged standby is following the primary: Restore-PgPointInTime -Latest -Node {server} "
+                + "recovers the database from the newest backup without damaged pages.",
         };
         return $"Check the storage of {server}. {way} A damaged index needs only REINDEX, and then a full backup.";
     }

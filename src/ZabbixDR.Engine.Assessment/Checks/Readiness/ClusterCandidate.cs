@@ -5,8 +5,8 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// <summary>A standby follows the primary, Patroni would promote it, and Zabbix could work with its database.</summary>
 internal sealed class ClusterCandidate : StateCheck
 {
-    private const string Expected = "at least 1 that streams and may be promoted";
-    private const string Remedy = "Without a standby, the loss of the primary ends the service. "
+    private const string Expected = "at least 1 that is streaming and may be promoted";
+    private const string Remedy = "Without a standby, the loss of the primary takes the service down. "
         + "See Get-PatroniCluster and Get-PgReplicationStatus. Reset-PatroniMember rebuilds a standby.";
 
     public override string Id => "cluster.standby";
@@ -14,7 +14,7 @@ internal sealed class ClusterCandidate : StateCheck
     public override string Title => "A standby can take over";
 
     public override string Tries =>
-        "Applies Patroni's rules of promotion to each standby, and queries Zabbix's database there.";
+        "Applies Patroni's promotion rules to each standby, and queries Zabbix's database there.";
 
     public override StateParts Parts => StateParts.Zabbix | StateParts.Etcd;
 
@@ -36,7 +36,7 @@ internal sealed class ClusterCandidate : StateCheck
         return candidate switch
         {
             { Obstacle: { } obstacle } => Fail($"Patroni would not promote {next}: {obstacle.Reason}", obstacle.Remedy),
-            _ when !state.IsFollowing(candidate.Next) => Fail($"{next} does not stream", Remedy),
+            _ when !state.IsFollowing(candidate.Next) => Fail($"{next} is not streaming", Remedy),
             { Unfit: { } unfit } => Fail(
                 $"Zabbix could not work on {next}: {unfit}",
                 $"Install the primary's packages on {next}, in the same version and edition, and restart PostgreSQL."),

@@ -21,11 +21,11 @@ internal sealed class ClusterLogins : LoginCheck
 
     public override string Id => "cluster.logins";
 
-    public override string Title => "PostgreSQL accepts new logins of Patroni, of the standbys and of pgBackRest";
+    public override string Title => "PostgreSQL accepts new logins from Patroni, the standbys and pgBackRest";
 
-    public override string Tries => "A replication connection from each server to each other one, and Patroni's "
-        + "superuser login to its own server, with Patroni's settings. pgBackRest's login to each server, whose data "
-        + "directory must be its pg-path.";
+    public override string Tries => "Tries a replication connection from each server to every other server, "
+        + "and Patroni's superuser login to its own server, with Patroni's settings. Also tries pgBackRest's login to "
+        + "each server, whose data directory must be its pg-path.";
 
     public override string? NotApplicable(DrTopology topology) =>
         Sections.MissingPatroni(topology) ?? Sections.OnlyObserves(topology);
@@ -128,7 +128,7 @@ internal sealed class ClusterLogins : LoginCheck
             let server = state.Servers.FirstOrDefault(
                 own => one.Node is null ? state.Node(own.Name).IsCalled(host!) : own.Name == one.Node.Name)
             select server is null
-                ? Task.FromResult(Trial(host!) with { Down = $"{prefix}-host names no server of the topology file" })
+                ? Task.FromResult(Trial(host!) with { Down = $"{prefix}-host names no server in the topology file" })
                 : TryAsync(prefix, server, isRemote: host is not null);
         var results = await Task.WhenAll(trials).ConfigureAwait(false);
         return results.Length > 0 || !node.Definition.Roles.Contains(NodeRole.Postgres)

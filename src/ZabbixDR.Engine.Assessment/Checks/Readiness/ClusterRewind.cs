@@ -22,8 +22,8 @@ internal sealed class ClusterRewind : Check<NodeFact<RewindFrom[]>[]>
 
     public override string Title => "A diverged server can be rewound";
 
-    public override string Tries => "Logs in from each server to each other one as Patroni's rewind user, and asks for "
-        + "the privileges and settings that pg_rewind needs.";
+    public override string Tries => "Logs in from each server to every other server as Patroni's rewind "
+        + "user, and checks the privileges and settings that pg_rewind needs.";
 
     public override string? NotApplicable(DrTopology topology) =>
         Sections.MissingPatroni(topology) ?? Sections.OnlyObserves(topology);

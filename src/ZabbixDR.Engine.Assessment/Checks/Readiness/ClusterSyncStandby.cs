@@ -7,7 +7,7 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// </summary>
 internal sealed class ClusterSyncStandby : StateCheck
 {
-    private const string Expected = "at least 1 that runs";
+    private const string Expected = "at least 1 running";
 
     public override string Id => "cluster.sync-standby";
 
@@ -33,7 +33,8 @@ internal sealed class ClusterSyncStandby : StateCheck
 
         if (CommitLoss.OfSettings(state, primary) is { IsPossible: true, Why: var setting })
         {
-            const string TurnOn = "Set synchronous_commit to on there. Zabbix's connections use it once they are new.";
+            const string TurnOn =
+                "Set synchronous_commit to on there. Zabbix's connections use it after they reconnect.";
             return Verdict.Fail(primary.Name, Expected, "commits do not wait", setting, TurnOn);
         }
 
@@ -61,12 +62,13 @@ internal sealed class ClusterSyncStandby : StateCheck
         {
             _ when !state.Answers(standby.Name) => $"Start the host {standby}.",
             _ when state.Node(standby.Name).Service(NodeRole.Postgres) is { IsBlocked: true } =>
-                $"A recovery has blocked Patroni on {standby}: Get-DrScenario gives the next command.",
+                $"A recovery has blocked Patroni on {standby}: Get-DrScenario shows the next command.",
             _ when state.Node(standby.Name).Service(NodeRole.Postgres) is { IsStopped: true } =>
                 $"Start Patroni on {standby}.",
             _ when state.IsFollowing(standby) =>
-                $"{standby} streams, and Patroni has not chosen it: see its tags and its lag in Get-PatroniCluster.",
-            _ => $"{standby} does not stream: Get-DrScenario shows why.",
+                $"{standby} is streaming, but Patroni has not chosen it: see its tags and its lag in "
+                + "Get-PatroniCluster.",
+            _ => $"{standby} is not streaming: Get-DrScenario shows why.",
         });
         return $"{string.Join(' ', steps.DefaultIfEmpty("Add a standby."))} Until then, a failover must be forced.";
     }

@@ -54,13 +54,14 @@ internal sealed class CollationVersions : Check<IReadOnlyList<NodeAnswer<IReadOn
         var actual = string.Join("; ", changed
             .GroupBy(one => $"built with {one.Recorded}, the host has {one.Actual ?? "none"}")
             .Select(same => $"{string.Join(", ", same.Select(Name))}: {same.Key}"));
-        var finding = $"glibc or ICU on {node} has another collation version, so indexes of text may miss rows there "
-            + $"({actual})";
+        var finding = $"glibc or ICU on {node} has a different collation version, so indexes on text may "
+            + $"miss rows there ({actual})";
 
         // A REINDEX on a primary with the recorded version would build the same indexes again.
         var remedy = fitsPrimary
-            ? $"Give {node} the operating system release of {state.Primary}. Or upgrade all servers, and then REINDEX."
-            : "Give all servers the same operating system release. Then run on the primary, "
+            ? $"Install the same operating system release on {node} as on {state.Primary}. Or upgrade all servers, and "
+                + "then REINDEX."
+            : "Install the same operating system release on all servers. Then run on the primary, "
                 + $"{string.Join(" ", changed.GroupBy(one => one.Database).Select(Repair))} Then take a full backup.";
         return changed.Exists(one => one.Database == state.Topology.Postgres!.Database)
             ? Verdict.Fail(node, Expected, actual, finding, remedy)

@@ -27,8 +27,8 @@ internal sealed class ConfigurationCurrent : Check<Fact<IReadOnlyList<NodeAnswer
 
     public override string Tries =>
         "Compares the hashes of each service's main files, of etcd's certificates and of the mount units with the "
-        + "archive that a rebuild would use. Verifies that the services beside the roles are still enabled and "
-        + "configured.";
+        + "archive that a rebuild would use. Verifies that the additional services, apart from those of the roles, are "
+        + "still enabled and configured.";
 
     public override string? NotApplicable(DrTopology topology) =>
         topology.Configuration is null ? Sections.Missing("configuration") : Sections.OnlyObserves(topology);
@@ -85,7 +85,7 @@ internal sealed class ConfigurationCurrent : Check<Fact<IReadOnlyList<NodeAnswer
         + $" If you have removed the services on purpose, run {LostServices.Accept([node])}.";
 
     private static DrCheck WithoutArchive(DrException failure) => failure.Id == "ConfigurationArchiveMissing"
-        ? Verdict.Skipped(null, "there is no archive to compare with, which configuration.age reports")
+        ? Verdict.Skipped(null, "there is no archive to compare with: see configuration.age")
         : Verdict.Unknown(failure, Expected);
 
     private static DrCheck Of(DrTopology topology, NodeAnswer<NodeChanges> answer) => answer.Value switch

@@ -11,7 +11,7 @@ internal sealed class ConfigurationProtection : Check<DrConfigurationBackup?>
 
     public override string Title => "Configuration archives are encrypted and protected against changes";
 
-    public override string Tries => "Opens the newest archive on the management host with the key of the topology.";
+    public override string Tries => "Opens the newest archive on the management host with the key from the topology.";
 
     public override string? NotApplicable(DrTopology topology) =>
         topology.Configuration is null ? Sections.Missing("configuration") : null;
@@ -48,7 +48,7 @@ internal sealed class ConfigurationProtection : Check<DrConfigurationBackup?>
         null,
         Expected,
         "not encrypted",
-        "whoever can read an archive has the private keys of all nodes, and nobody notices a change to an archive",
-        $"Make a key with openssl rand -hex 32, keep a copy {advice.KeyCopy}, and set configuration.key in the"
+        "anyone who can read an archive gets the private keys of all nodes, and a change to an archive goes undetected",
+        $"Generate a key with openssl rand -hex 32, keep a copy {advice.KeyCopy}, and set configuration.key in the"
         + " topology file.");
 }

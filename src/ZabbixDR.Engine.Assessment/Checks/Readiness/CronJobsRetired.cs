@@ -40,8 +40,8 @@ internal sealed class CronJobsRetired : Check<CronAndSchedule>
             if (state.Topology.Nodes.Any(node => node.Name == host.Node)
                 && !facts.Hosts.Any(one => one.Node == host.Node && one.Value is { IsComplete: true }))
             {
-                const string Remedy = "Run the check with the profile Operate.";
-                yield return Verdict.Unknown(host.Node, "the login user may not read all cron files", Remedy);
+                const string Remedy = "Run the check with the Operate profile.";
+                yield return Verdict.Unknown(host.Node, "the login user is not allowed to read all cron files", Remedy);
             }
         }
     }
@@ -79,7 +79,7 @@ internal sealed class CronJobsRetired : Check<CronAndSchedule>
             jobs[0].Node,
             Expected,
             $"{doubled.Count} in cron too",
-            $"cron does what the schedule does: {string.Join(", ", doubled)}",
+            $"cron duplicates scheduled jobs: {string.Join(", ", doubled)}",
             string.Join(' ', remedies.Distinct()));
     }
 }

@@ -16,7 +16,7 @@ internal sealed class EtcdAuthority : Check<IReadOnlyList<AuthorityFile>>
     // Patroni reaches etcd through urllib3, which builds its own TLS context (create_urllib3_context in util/ssl_.py).
     // So Python 3.13 alone, as in Debian 13 with urllib3 2.3, still accepts the certificate.
     private const string Risk = "Patroni rejects it once it runs with both Python 3.13 and urllib3 2.4, or later ones";
-    private const string Remedy = "Issue the CA certificate again with its key, and with "
+    private const string Remedy = "Reissue the CA certificate with the same key, and with "
         + "keyUsage=critical,keyCertSign,cRLSign, basicConstraints=critical,CA:TRUE and subjectKeyIdentifier=hash. "
         + "Then copy it to all nodes.";
 

@@ -18,7 +18,7 @@ internal sealed class EtcdCertificates : CertificateCheck
     public override string Title => "No certificate for etcd expires soon";
 
     public override string Tries => "Reads the certificate that each member serves, and the certificate, key and CA "
-        + "files of each member, of each Patroni for etcd, and of this machine.";
+        + "files that each member, each Patroni and this machine use for etcd.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingEtcd(topology);
 

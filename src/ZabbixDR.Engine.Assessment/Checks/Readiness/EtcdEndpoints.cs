@@ -6,14 +6,14 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 internal sealed class EtcdEndpoints : StateCheck
 {
     private const string Expected = "healthy";
-    private const string Remedy = "See Test-EtcdEndpoint, and the journal of etcd on the node. "
+    private const string Remedy = "See Test-EtcdEndpoint, and etcd's journal on the node. "
         + "Patroni needs a majority of healthy members.";
 
     public override string Id => "etcd.endpoints";
 
     public override string Title => "Every etcd member is healthy";
 
-    public override string Tries => "Logs in to each member, makes a linearizable read, and reads its alarms.";
+    public override string Tries => "Logs in to each member, performs a linearizable read, and reads its alarms.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingEtcd(topology);
 

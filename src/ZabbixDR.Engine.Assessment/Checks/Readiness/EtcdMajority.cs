@@ -15,7 +15,7 @@ internal sealed class EtcdMajority : StateCheck
     public override string Title => "etcd survives the loss of one more member";
 
     public override string Tries =>
-        "Makes a linearizable read on each member, and counts those that answer against etcd's own list of voters.";
+        "Performs a linearizable read on each member, and counts those that answer against etcd's own list of voters.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingEtcd(topology);
 
@@ -31,7 +31,7 @@ internal sealed class EtcdMajority : StateCheck
         var strangers = etcd.Members?.Where(member => member is { Node: null, IsLearner: false }).ToList() ?? [];
         var unread = state.Readings.Etcd.Select(one => one.Members.Unknown).FirstOrDefault(why => why is not null);
         var unconfirmed = etcd.Unconfirmed.Except(etcd.LeftOut).Where(one => one.Endpoint.Version is null).ToList();
-        const string OneMore = "if one more member fails, etcd loses its quorum, and Patroni the primary";
+        const string OneMore = "if one more member fails, etcd loses its quorum, and Patroni loses the primary";
         return etcd switch
         {
             { HasQuorum: false } => Fail("etcd has no quorum, so Patroni cannot keep a primary", NotHealthy),
@@ -40,12 +40,12 @@ internal sealed class EtcdMajority : StateCheck
             { Alarmed: { } member } => Fail("etcd has an alarm, and refuses writes", member.Reason!),
             { HasQuorum: null } or { Voters: null } => unread is not null
                 ? Verdict.Unknown(unread, expected)
-                : Verdict.Unknown(null, "no member shows the list of members", NotHealthy) with { Expected = expected },
+                : Verdict.Unknown(null, "no member returns the member list", NotHealthy) with { Expected = expected },
             _ when etcd.Healthy.All(lost => etcd.KeepsQuorum(name => name != lost) is true) =>
                 Verdict.Pass(null, expected, actual),
             _ when strangers.Count > 0 => Fail(
                 $"{OneMore}: it also counts {string.Join(", ", strangers.Select(QuorumRules.Show))}",
-                "Add a member that runs to the topology file, or remove it with Remove-EtcdMember."),
+                "Add the member to the topology file if it is running, or remove it with Remove-EtcdMember."),
             _ when unconfirmed is [var late, ..] && healthy + unconfirmed.Count >= (voters / 2) + 2 =>
                 Verdict.Unknown(null, $"{late}: {late.Endpoint.Reason}", NotHealthy) with { Expected = expected },
             _ => Fail(OneMore, voters < 3 && etcd.LeftOut.Count == 0 ? TooFew : NotHealthy),

@@ -12,10 +12,10 @@ internal sealed class EtcdPeers : LoginCheck
 {
     public override string Id => "etcd.peers";
 
-    public override string Title => "Each etcd member reaches the peer port of every other one";
+    public override string Title => "Each etcd member reaches the peer port of every other member";
 
-    public override string Tries => "From each member, with its peer certificate: a request to the peer URL of each "
-        + "other member. With TLS, that needs python3 on the host.";
+    public override string Tries => "Sends a request from each member, with its peer certificate, to the peer URL of "
+        + "every other member. With TLS, that needs python3 on the host.";
 
     public override string? NotApplicable(DrTopology topology) =>
         Sections.MissingEtcd(topology) ?? Sections.OnlyObserves(topology);
@@ -63,7 +63,7 @@ internal sealed class EtcdPeers : LoginCheck
         {
             trial = await trial.RunAsync(() => OpenAsync(node, peer, cancellation)).ConfigureAwait(false);
             return trial.IsAccepted && peer.Scheme == Uri.UriSchemeHttps
-                ? trial with { Obstacle = $"the port is open, but to try the certificates, {node.Name} needs python3" }
+                ? trial with { Obstacle = $"the port is open, but to test the certificates, {node.Name} needs python3" }
                 : trial;
         }
     }

@@ -28,7 +28,7 @@ internal sealed class EtcdQuota : StateCheck
     {
         if (member is not { DbSize: { } size, Quota: { } quota })
         {
-            const string Metrics = "Let the client port of the member serve /metrics. See Test-EtcdEndpoint.";
+            const string Metrics = "Make /metrics available on the member's client port. See Test-EtcdEndpoint.";
             return Verdict.Unknown(member.Name, "it does not report its quota", Metrics) with { Expected = s_expected };
         }
 
@@ -50,7 +50,7 @@ internal sealed class EtcdQuota : StateCheck
             : "Run etcdctl compact, then etcdctl defrag on one member at a time. Set auto-compaction-retention, "
                 + "or raise quota-backend-bytes.";
         remedy += member.Alarms.Count > 0 ? " Then run etcdctl alarm disarm." : "";
-        var finding = $"its database has {actual}: at the quota, etcd refuses writes, and Patroni loses its lock";
+        var finding = $"its database uses {actual}: at the quota, etcd refuses writes, and Patroni loses its lock";
         var fault = Verdict.Fail(member.Name, s_expected, actual, finding, remedy);
         return percent < FailPercent ? fault with { Status = CheckStatus.Warn } : fault;
     }

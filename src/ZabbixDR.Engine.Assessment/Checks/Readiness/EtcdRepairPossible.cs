@@ -17,7 +17,7 @@ internal sealed class EtcdRepairPossible : NodeCheck<Fact<string>>
 
     public override string Tries =>
         "Reads the settings and the data directory of each member as Repair-EtcdQuorum does, and measures the disk "
-        + "space for a copy. Runs the probe of -Fenced there.";
+        + "space for a copy. On each member, runs the probe that -Fenced uses.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingEtcd(topology);
 

@@ -13,7 +13,7 @@ internal sealed class EtcdRestorePossible : Check<Fact<string>?>
 
     public override string Title => "etcd can be restored from its newest snapshot";
 
-    public override string Tries => "Makes the plan of Restore-EtcdSnapshot with the newest snapshot, for each member, "
+    public override string Tries => "Plans Restore-EtcdSnapshot with the newest snapshot, for each member, "
         + "and tries the logins and programs that the steps need.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingSnapshots(topology);

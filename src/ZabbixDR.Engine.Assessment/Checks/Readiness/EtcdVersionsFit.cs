@@ -6,11 +6,11 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// <summary>The versions of etcd and Patroni have no known fault that shows in a repair of the quorum.</summary>
 internal sealed class EtcdVersionsFit : StateCheck
 {
-    private const string Expected = "no known fault";
+    private const string Expected = "no known issue";
 
     public override string Id => "etcd.versions";
 
-    public override string Title => "The versions of etcd and Patroni suit a repair of the quorum";
+    public override string Title => "The versions of etcd and Patroni are suitable for a quorum repair";
 
     public override string Tries => "Reads the running version from each member of etcd and of Patroni.";
 

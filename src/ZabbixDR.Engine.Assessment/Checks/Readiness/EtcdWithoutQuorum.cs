@@ -10,7 +10,7 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 internal sealed class EtcdWithoutQuorum : Check<IReadOnlyList<NodeAnswer<string>>>
 {
     private const string Expected = "reading without a login";
-    private const string Remedy = "Let the CA of etcd issue a client certificate with CN=root, and enter it as "
+    private const string Remedy = "Issue a client certificate with CN=root from etcd's CA, and set it as "
         + "etcd.certFile and etcd.keyFile in the topology file. The members need --client-cert-auth.";
 
     public override string Id => "etcd.certificate";
@@ -55,7 +55,7 @@ internal sealed class EtcdWithoutQuorum : Check<IReadOnlyList<NodeAnswer<string>
             null,
             Expected,
             "refused",
-            $"without a quorum, etcd accepts no password, and no client certificate opens it ({refusal}). "
-            + "Then no snapshot can be saved, and nobody can read which server Patroni may promote",
+            $"without a quorum, etcd accepts no password, and no client certificate gives access ({refusal}). "
+            + "Then no snapshot can be saved, and there is no way to read which server Patroni may promote",
             Remedy);
 }

@@ -13,7 +13,7 @@ internal sealed class FailoverPossible : Check<(string Site, Fact<DrPlan> Plan)[
     public override string Title => "The service can fail over after the loss of each site";
 
     public override string Tries =>
-        "Makes the plan of Invoke-DrFailover for the loss of each site, and tries the logins and programs that its "
+        "Plans Invoke-DrFailover for the loss of each site, and tries the logins and programs that its "
         + "steps need on the other site.";
 
     public override string? NotApplicable(DrTopology topology) =>

@@ -43,7 +43,7 @@ internal sealed class KeptBackupGuard : Check<KeepingConfigurations>
             $"repository {repository.Number} is set up to keep backups, but the topology file does not say so, and "
             + "nothing expires",
             "Add keep: true to its retention in the topology file. Or run Install-PgBackRestConfiguration -Merge to "
-            + "give the retention back to pgBackRest.");
+                + "let pgBackRest manage the retention again.");
     }
 
     protected override async Task<KeepingConfigurations> ReadAsync(

@@ -51,18 +51,18 @@ internal sealed class LabelRemedy(DeploymentState state, FutureLabel label)
     {
         { IsOfTimeZone: true } =>
             $"Wait until {label.UntilText}, and keep the set: only its label is in local time. ZabbixDR runs "
-            + "pgBackRest in UTC. Give your own pgbackrest commands and cron jobs TZ=UTC too.",
-        { BlocksFull: false } => $"Wait until {label.UntilText}, or take a full backup, on which later ones build.",
+            + "pgBackRest in UTC. Set TZ=UTC for your own pgbackrest commands and cron jobs too.",
+        { BlocksFull: false } => $"Wait until {label.UntilText}, or take a full backup for later backups to build on.",
         { Set: { } set, HasEarlierSet: false } =>
             $"Keep {set.Label}: no earlier full backup is known to reach as far. Wait until {label.UntilText}. If that "
-            + "is too long, name new storage in the topology file, connect again, and run "
+            + "is too long, specify new storage in the topology file, connect again, and run "
             + "Install-PgBackRestConfiguration.",
         { Set: { IsKept: true } set } =>
             $"Wait until {label.UntilText}. Remove-PgBackRestBackup refuses {set.Label}, because it is "
             + $"{KeptSets.Text(set)}.",
         { Set: { } set } =>
-            $"Wait until {label.UntilText}, or remove {set.Label} with the sets that build on it. An earlier full "
-            + $"backup stays. Then {Files} must be removed too.",
+            $"Wait until {label.UntilText}, or remove {set.Label} and the sets that depend on it. An earlier full "
+            + $"backup remains. Then {Files} must be removed too.",
         _ => $"Wait until {label.UntilText}, or remove {Files}. No recovery needs the history of a removed set.",
     };
 

@@ -25,11 +25,11 @@ internal sealed class LoadBalancerSessions : Check<IReadOnlyList<NodeAnswer<Load
 
     public override string Id => "zabbix.load-balancer";
 
-    public override string Title => "The load balancers run, and close their sessions to a former primary";
+    public override string Title => "The load balancers are running, and close their sessions to a former primary";
 
     public override string Tries =>
-        "Asks each node whether HAProxy, keepalived and vip-manager run, if they are enabled there or in its archive. "
-        + "Reads /etc/haproxy where HAProxy runs. A load balancer outside the topology is not read.";
+        "Asks each node whether HAProxy, keepalived and vip-manager are running, if they are enabled there or in "
+        + "its archive. Reads /etc/haproxy where HAProxy runs. A load balancer outside the topology is not read.";
 
     public override string? NotApplicable(DrTopology topology) =>
         Sections.MissingPatroni(topology) ?? Sections.OnlyObserves(topology);

@@ -18,7 +18,7 @@ internal sealed class LogLanguage(LayoutAdvice advice) : NodeCheck<(string Local
 
     public override string Title => "PostgreSQL logs in English, so that the cause of a failure can be read";
 
-    public override string Tries => "Reads lc_messages on each server, and whether the server translates its texts.";
+    public override string Tries => "Reads lc_messages on each server, and whether the server translates its messages.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPostgres(topology);
 
@@ -33,8 +33,8 @@ internal sealed class LogLanguage(LayoutAdvice advice) : NodeCheck<(string Local
                 Expected,
                 actual,
                 $"PostgreSQL's messages are not set to English (lc_messages is {actual}): ZabbixDR can show its "
-                    + "errors, but cannot tell their cause",
-                $"{advice.SetParameter("lc_messages", "C")}. It needs no restart.");
+                    + "errors, but cannot determine their cause",
+                $"{advice.SetParameter("lc_messages", "C")}. No restart is needed.");
     }
 
     protected override IReadOnlyList<INode> Nodes(CheckContext context) => context.Servers;

@@ -12,7 +12,7 @@ internal sealed class NodeClockSkew : NodeCheck<NodeClock>
 
     public override string Id => "node.clock";
 
-    public override string Title => "The clock of the node is right";
+    public override string Title => "The node's clock is correct";
 
     public override string Tries => "Reads the clock of each node, and compares it with that of the management host.";
 
@@ -28,7 +28,7 @@ internal sealed class NodeClockSkew : NodeCheck<NodeClock>
 
         return facts.IsPrecise || facts.Skew.Duration() + facts.Uncertainty <= limits.ClockSkew
             ? Verdict.Pass(node.Name, expected, actual)
-            : Verdict.Unknown(node.Name, $"it answers too slowly to compare its clock: {actual}", Remedy);
+            : Verdict.Unknown(node.Name, $"it responds too slowly for its clock to be compared: {actual}", Remedy);
     }
 
     protected override Task<NodeClock> ReadAsync(CheckContext context, INode node, CancellationToken cancellation) =>

@@ -11,9 +11,9 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 internal sealed class NodeDiskSpace : NodeCheck<IReadOnlyList<DiskSpace>>
 {
     private const string Remedy = "Free some space, or enlarge the file system. "
-        + "On a full file system a service stops, and backups fail.";
+        + "When a file system is full, services stop and backups fail.";
 
-    private const string OfWal = "Never delete files in pg_wal. If it grows, cluster.slots or archiver.status names "
+    private const string OfWal = "Never delete files in pg_wal. If it grows, cluster.slots or archiver.status shows "
         + "the cause.";
 
     public override string Id => "node.room";
@@ -30,7 +30,7 @@ internal sealed class NodeDiskSpace : NodeCheck<IReadOnlyList<DiskSpace>>
         var (expected, actual) = ($"at least {least} % free", string.Join(", ", disks.Select(Describe)));
         if (disks.FindAll(disk => disk.FreePercent < least || disk.FreeInodePercent < least) is [_, ..] full)
         {
-            var finding = $"too little disk space is free: {string.Join(", ", full.Select(Describe))}";
+            var finding = $"free disk space is low: {string.Join(", ", full.Select(Describe))}";
             return Verdict.Fail(
                 node.Name, expected, actual, finding, full.Exists(NodeDisks.HoldsWal) ? $"{Remedy} {OfWal}" : Remedy);
         }

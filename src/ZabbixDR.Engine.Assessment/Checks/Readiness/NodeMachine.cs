@@ -23,7 +23,7 @@ internal sealed class NodeMachine : NodeCheck<(string MachineId, string FirstNod
     public override DrCheck Evaluate(
         DrTopologyNode node, (string MachineId, string FirstNode) facts, CheckThresholds limits)
     {
-        var (expected, (actual, other)) = (node.MachineId ?? "a machine id of its own", facts);
+        var (expected, (actual, other)) = (node.MachineId ?? "a unique machine id", facts);
         if (node.MachineId is { } id && id != actual)
         {
             return Verdict.Fail(node.Name, expected, actual, "another machine answers at its address", Remedy);

@@ -9,7 +9,7 @@ internal sealed class NodeProgramsPresent(LayoutAdvice advice) : NodeCheck<IRead
     // Without script(1), a read-only command under sudo may outlive a connection that breaks.
     private const string Recommended = "script";
     private const string InstallRecommended = "Install it (bsdutils, util-linux or util-linux-script). "
-        + "It ends what sudo runs when the connection breaks.";
+        + "It terminates commands that run under sudo when the connection is lost.";
 
     private static readonly string[] s_everywhere = ["systemctl", "sudo", "tar"];
 

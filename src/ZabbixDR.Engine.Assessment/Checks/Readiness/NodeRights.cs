@@ -11,7 +11,7 @@ internal sealed class NodeRights(DrRightsProfile profile) : NodeCheck<Fact<Obser
 
     public override string Id => $"node.rights.{_name}";
 
-    public override string Title => $"The login user has the privileges of the profile {_name}";
+    public override string Title => $"The login user has the privileges of the {_name} profile";
 
     public override string Tries => "Runs one command of the profile through sudo on each node.";
 

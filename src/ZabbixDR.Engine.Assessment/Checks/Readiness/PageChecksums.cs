@@ -9,7 +9,7 @@ internal sealed class PageChecksums : StateCheck
 
     public override string Id => "backup.checksums";
 
-    public override string Title => "Backups can notice damaged pages";
+    public override string Title => "Backups can detect damaged pages";
 
     public override string Tries => "Reads data_checksums on the primary.";
 
@@ -26,7 +26,7 @@ internal sealed class PageChecksums : StateCheck
             primary.Name,
             Expected,
             "off",
-            "the database has no checksums, so backups and drills cannot notice damaged pages",
+            "the database has no checksums, so backups and drills cannot detect damaged pages",
             LayoutAdvice.Of(state.Topology).EnableChecksums),
     };
 }

@@ -18,8 +18,8 @@ internal sealed class PatroniConnections : LoginCheck
 
     public override string Title => "Each Patroni reaches every etcd member and every other Patroni";
 
-    public override string Tries => "From each server, with Patroni's user, password and certificates: a login to "
-        + "each etcd member and a read of the cluster's keys, and a request to the REST API of each other Patroni.";
+    public override string Tries => "From each server, with Patroni's user, password and certificates: logs in to each "
+        + "etcd member, reads the cluster's keys, and sends a request to the REST API of every other Patroni.";
 
     public override string? NotApplicable(DrTopology topology) =>
         Sections.MissingPatroni(topology) ?? Sections.OnlyObserves(topology);

@@ -25,7 +25,7 @@ internal sealed class PatroniFailsafe : StateCheck
             Expected,
             "off",
             "if all of etcd is lost, Patroni demotes a healthy primary",
-            "Run Set-PatroniConfiguration -FailsafeMode. It needs no restart."),
+            "Run Set-PatroniConfiguration -FailsafeMode. No restart is needed."),
         null => Unexamined.Patroni(state, Expected),
     };
 }

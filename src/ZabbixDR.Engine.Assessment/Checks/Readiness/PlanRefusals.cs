@@ -8,7 +8,7 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// </summary>
 internal static class PlanRefusals
 {
-    private const string NeedsOperate = "this check needs the privileges of the profile operate";
+    private const string NeedsOperate = "this check needs the privileges of the Operate profile";
 
     /// <summary>The result of the attempt.</summary>
     /// <param name="node">The node; null if the refusal names one.</param>

@@ -17,8 +17,8 @@ internal sealed class PointInTimePossible : Check<Fact<string>>
     public override string Title => "PostgreSQL can be recovered to a point in time";
 
     public override string Tries =>
-        "Makes the plan of Restore-PgPointInTime -Latest. With the profile Operate, it also tries the logins and "
-        + "programs that the steps need, and the probe of -Fenced.";
+        "Plans Restore-PgPointInTime -Latest. With the Operate profile, it also tries the logins and "
+        + "programs that the steps need, and the probe that -Fenced uses.";
 
     public override string? NotApplicable(DrTopology topology) =>
         Sections.MissingPgBackRest(topology);

@@ -17,15 +17,17 @@ internal sealed class RecoveryTimeline : Check<ArchivedTimelines?>
 {
     private const string Finding = "a second primary or a copy of the database has archived this timeline. "
         + "A server that starts looks for the newest timeline, and fails with 'requested timeline is not a child of "
-        + "this server's history'. The next restart of the primary would end the service";
+        + "this server's history'. The next restart of the primary would take the service down";
     private const string Remedy = "Make sure that nothing archives this timeline any more: stop the wrong server, "
         + "or turn archiving off in the copy (archive_mode=off). "
         + "Then run Remove-PgForeignTimeline, before anything restarts.";
 
-    private const string Reused = "is archived, and the primary has not written it: another server had this timeline. "
-        + "The primary was promoted without its archive, and took the same number. Archiving will fail at this segment";
+    private const string Reused = "is in the archive, but the primary did not write it: another server used "
+        + "this timeline. The primary was promoted without its archive, and chose the same timeline number. Archiving "
+        + "will fail at this segment";
 
-    private const string Upgraded = "the stanza is of another database than the cluster, as after a major upgrade";
+    private const string Upgraded =
+        "the stanza belongs to a different database than the cluster, for example after a major upgrade";
     private const string Upgrade = "After an upgrade, run Initialize-PgBackRestStanza -Upgrade and take a full backup.";
 
     public override string Id => "recovery.timeline";

@@ -12,7 +12,7 @@ internal sealed class RecoveryWindowCurrent : Check<RecoveryWindows>
 
     public override string Id => "recovery.window";
 
-    public override string Title => "Archived WAL reaches from a backup until now";
+    public override string Title => "Archived WAL is continuous from a backup until now";
 
     public override string Tries =>
         "Lists the WAL in each repository, follows it from each usable set to the primary's position, and reads the "
@@ -47,9 +47,9 @@ internal sealed class RecoveryWindowCurrent : Check<RecoveryWindows>
                 null,
                 Expected,
                 $"repository {repository}: none",
-                $"repository {repository}: all backups are of an earlier database",
+                $"repository {repository}: all backups belong to an earlier database",
                 $"Run Invoke-PgBackRestBackup -Type Full -Repository {repository}. "
-                    + "After a major upgrade, Initialize-PgBackRestStanza -Upgrade first.");
+                    + "After a major upgrade, run Initialize-PgBackRestStanza -Upgrade first.");
         }
 
         var hasPastRetention = windows.RemoveAll(window => window.IsPastRetention) > 0;
@@ -66,7 +66,8 @@ internal sealed class RecoveryWindowCurrent : Check<RecoveryWindows>
         var last = windows.MaxBy(window => window.ToLsn);
         var finding = last switch
         {
-            null when hasPastRetention => "only backups past the retention can be restored, each to its own end",
+            null when hasPastRetention => "only backups past the retention can be restored, each only to the time "
+                + "when it ended",
             null => "there is no backup with the WAL that it needs",
             { Hole: { } hole } => $"WAL segment {hole} is missing: changes after this WAL gap cannot be recovered",
             _ => $"the WAL ends at {last.LastSegment}, which is not on the timeline of the primary",

@@ -75,7 +75,7 @@ internal sealed class ReplicationSlots : Check<SlotGrowth>
                    Expected,
                    $"{slot.Name}: {ByteSize.ToText(slot.RetainedBytes)}",
                    $"{slot}{limit}{TimeLeft(state, facts, free, growth.Written)}",
-                   member is null ? drop : $"Let {member} follow again: see Get-DrScenario. {drop}");
+                   member is null ? drop : $"Get {member} to follow the primary again: see Get-DrScenario. {drop}");
     }
 
     private static string TimeLeft(DeploymentState state, ServerFacts facts, long? free, WalSinceStart? written)
@@ -88,7 +88,7 @@ internal sealed class ReplicationSlots : Check<SlotGrowth>
         var hours = (state.Primary?.Facts.Value?.Archiver.ObservedAt - written?.From)?.TotalHours;
         var perHour = written?.Segments * facts.SegmentSize / hours;
         var time = perHour is > 0 and < double.PositiveInfinity
-            ? $", and it is full in about {Ages.Text(TimeSpan.FromHours(Math.Min(left / perHour.Value, 87_600)))}"
+            ? $", and will be full in about {Ages.Text(TimeSpan.FromHours(Math.Min(left / perHour.Value, 87_600)))}"
             : "";
         return $"; the disk of pg_wal has {ByteSize.ToText(left)} free{time}";
     }

@@ -21,10 +21,10 @@ internal sealed class RepositoryCopies : Check<(string Place, Fact<NewestCopies>
 
     public override string Id => "repository.copies";
 
-    public override string Title => "Each repository has all that a rebuild needs";
+    public override string Title => "Each repository has everything that a rebuild needs";
 
     public override string Tries => "Reads the newest archive, topology and etcd snapshot back from each repository, "
-        + "and verifies them with configuration.key. Compares the topology and its files with the present ones.";
+        + "and verifies them with configuration.key. Compares the topology and its files with the current ones.";
 
     public override string? NotApplicable(DrTopology topology) => topology.Configuration is { InRepository: true }
         ? Sections.OnlyObserves(topology)
@@ -72,7 +72,7 @@ internal sealed class RepositoryCopies : Check<(string Place, Fact<NewestCopies>
             _ when hasSnapshots && snapshotAge > limits.SnapshotAge =>
                 Fail(place, $"its newest etcd snapshot is {Ages.Text(snapshotAge.Value)} old", Save),
             { Changed: [_, ..] } =>
-                Fail(place, $"it has another version of {NameList.Of(changed, 5)}", BackUp) with
+                Fail(place, $"it has a different version of {NameList.Of(changed, 5)}", BackUp) with
                 {
                     Status = CheckStatus.Warn,
                 },

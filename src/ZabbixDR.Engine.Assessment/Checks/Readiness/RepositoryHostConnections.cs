@@ -52,7 +52,7 @@ internal sealed class RepositoryHostConnections : LoginCheck
 
         LoginTrial Missing(string server) => To(server, $"Add the options pgN-* of {server} to {own.Path}.") with
         {
-            Result = new(LoginOutcome.Refused, "no pgN-host names it, so no backup works while it is the primary"),
+            Result = new(LoginOutcome.Refused, "no pgN-host names it, so backups fail while it is the primary"),
         };
 
         async Task<LoginTrial> TryAsync(ServerEntry entry, INode? node)

@@ -42,7 +42,8 @@ internal sealed class RepositoryShared : Check<IReadOnlyList<RepositoryView>>
             return unknown.DefaultIfEmpty(Verdict.Pass(null, Expected, $"{name} is the same on {servers}"));
         }
 
-        var finding = $"{name} is not shared: {difference}. The backups are lost with the server that has them";
+        var finding =
+            $"{name} is not shared: {difference}. If the server that holds the backups is lost, so are the backups";
         return unknown.Prepend(Verdict.Fail(null, Expected, $"{name} differs", finding, Remedy));
     }
 

@@ -9,7 +9,7 @@ internal sealed class RepositorySites : StateCheck
 
     public override string Id => "repository.site";
 
-    public override string Title => "The backups outlive the loss of a site";
+    public override string Title => "The backups survive the loss of a site";
 
     public override string Tries => "Reads the site of each repository in the topology file. No host can confirm it.";
 
@@ -41,7 +41,7 @@ internal sealed class RepositorySites : StateCheck
                 null,
                 Expected,
                 actual,
-                $"the loss of site {known[0]} takes all backups along",
+                $"the loss of site {known[0]} also loses all backups",
                 "Add a repository elsewhere to pgbackrest.repositories, and run Install-PgBackRestConfiguration.");
     }
 }

@@ -12,7 +12,7 @@ internal sealed class RestoreCommandLimit : StateCheck
 
     public override string Title => "A dead repository does not block a promotion";
 
-    public override string Tries => "Reads the restore_command in force on each standby.";
+    public override string Tries => "Reads the restore_command in effect on each standby.";
 
     public override StateParts Parts => StateParts.ServerDetails;
 
@@ -31,6 +31,6 @@ internal sealed class RestoreCommandLimit : StateCheck
         Expected,
         "no time limit",
         $"if a repository hangs, {standby} is not promoted until somebody runs Invoke-DrFailover",
-        "Run Enable-PgWalArchiving. It names a setting in patroni.yml that is in the way. "
+        "Run Enable-PgWalArchiving. It reports any setting in patroni.yml that prevents the change. "
             + "Before PostgreSQL 14, Patroni then restarts each standby.");
 }

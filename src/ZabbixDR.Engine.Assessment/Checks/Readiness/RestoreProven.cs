@@ -6,15 +6,15 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// <summary>A drill has restored a backup lately. Tells when, from which set, and how long it took.</summary>
 internal sealed class RestoreProven : Check<DrillRecords>
 {
-    private const string Remedy = "Run Invoke-PgRestoreDrill, or Install-DrSchedule for one every week.";
+    private const string Remedy = "Run Invoke-PgRestoreDrill, or Install-DrSchedule for a weekly drill.";
 
     public override string Id => "recovery.drill";
 
-    public override string Title => "A restore drill has passed lately";
+    public override string Title => "A restore drill has passed recently";
 
     public override string Tries =>
         "Reads the recorded drills on each node that can run one. The newest drill of the running database counts, "
-        + "also a failed one. The check itself restores nothing.";
+        + "even if it failed. The check itself restores nothing.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
 
@@ -44,8 +44,8 @@ internal sealed class RestoreProven : Check<DrillRecords>
         if (last is null)
         {
             var finding = drills.Count == 0
-                ? "no node has the record of a drill; a rebuilt node has lost its own"
-                : "all drills restored an earlier database, as from before a major upgrade";
+                ? "no node has a record of a drill; a rebuilt node loses its records"
+                : "all drills restored an earlier database, such as one from before a major upgrade";
             return Verdict.Warn(null, expected, "none", finding, Remedy);
         }
 

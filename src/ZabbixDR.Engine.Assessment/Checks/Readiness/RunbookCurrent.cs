@@ -10,7 +10,7 @@ internal sealed class RunbookCurrent : Check<string?>
 
     public override string Id => "runbook.current";
 
-    public override string Title => "The recovery procedures are written down for these nodes";
+    public override string Title => "The recovery procedures are documented for these nodes";
 
     public override string Tries =>
         "Reads the runbook on the management host, and compares its nodes with the topology.";
@@ -61,7 +61,7 @@ internal sealed class RunbookCurrent : Check<string?>
         if (others.Count > 0)
         {
             var place = hasSites ? "site or address" : "address";
-            var finding = $"the runbook lacks {string.Join(", ", others)}, or has another {place}";
+            var finding = $"the runbook lacks {string.Join(", ", others)}, or has a different {place}";
             return Verdict.Fail(null, Expected, "outdated", finding, remedy);
         }
 

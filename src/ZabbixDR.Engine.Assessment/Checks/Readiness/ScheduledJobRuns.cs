@@ -18,7 +18,7 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : Check<JobStates>
 
     public override string? NotApplicable(DrTopology topology) =>
         topology.Schedule.Any(time => time.Job == job && time.Time is null)
-            ? "the topology file does not want this job"
+            ? "the topology file does not call for this job"
             : ScheduledHost.NotApplicable(topology, job);
 
     public override StateParts Parts => StateParts.None;
@@ -62,9 +62,9 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : Check<JobStates>
         else if (isUndone && faults.TrueForAll(fault => fault.Status == CheckStatus.Warn))
         {
             var reasons = string.Join("; ", ended.Select(one => $"{one.Node}: {one.Message}"));
-            var finding = $"no host did it the last time ({reasons})";
+            var finding = $"every host skipped the last run ({reasons})";
             var remedy = "Correct the cause on the primary; schedule.cron names cron jobs that may hold the lock. "
-                + $"If it is over, run Start-DrSchedule -Job {ended[0].Job}";
+                + $"Once it is resolved, run Start-DrSchedule -Job {ended[0].Job}";
             faults.Add(Verdict.Fail(null, Expected, "skipped", finding, remedy));
         }
 
@@ -117,7 +117,7 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : Check<JobStates>
             Expected,
             $"{job.LastResult}{when}",
             $"the last run: {job.Message}",
-            $"Correct the cause, then run {start}. Its whole output is in {log} on the host.");
+            $"Correct the cause, then run {start}. Its full output is in {log} on the host.");
         return isUntold ? failed with { Status = CheckStatus.Warn } : failed;
     }
 

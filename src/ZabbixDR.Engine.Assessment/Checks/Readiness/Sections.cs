@@ -23,5 +23,5 @@ internal static class Sections
     public static string Missing(string section) => $"the topology file has no {section}";
 
     public static string? OnlyObserves(DrTopology topology) =>
-        topology.Postgres?.MonitorUser is null ? null : "this check needs the privileges of the profile operate";
+        topology.Postgres?.MonitorUser is null ? null : "this check needs the privileges of the Operate profile";
 }

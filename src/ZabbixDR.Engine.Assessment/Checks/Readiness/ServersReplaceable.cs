@@ -84,7 +84,7 @@ internal sealed class ServersReplaceable : Check<IReadOnlyList<NodeAnswer<DataDi
     private static DrCheck OfServer(string node, string expected, DataDirectoryTrial trial)
     {
         var check = PlanRefusals.Evaluate(node, expected, trial.Directory);
-        var time = trial.RestoreTime is { } estimated ? $", about {Ages.Text(estimated)} by the last drill" : "";
+        var time = trial.RestoreTime is { } estimated ? $", about {Ages.Text(estimated)}, based on the last drill" : "";
         return check.Status != CheckStatus.Fail ? check : check with
         {
             Status = CheckStatus.Warn,

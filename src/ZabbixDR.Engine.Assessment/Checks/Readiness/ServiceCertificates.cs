@@ -30,9 +30,9 @@ internal sealed class ServiceCertificates : CertificateCheck
     public override string Title =>
         "No certificate of the database, backup or Zabbix services expires soon";
 
-    public override string Tries => "Reads the certificate that Patroni, PostgreSQL and PgBouncer serve now. As each "
-        + "service's account, reads the certificate, key and CA files that its next start loads, including those of "
-        + "pgBackRest and Zabbix's DBTLS settings.";
+    public override string Tries => "Reads the certificates that Patroni, PostgreSQL and PgBouncer currently serve. "
+        + "Under each service's account, reads the certificate, key and CA files that it will load at its next start, "
+        + "including those of pgBackRest and Zabbix's DBTLS settings.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.OnlyObserves(topology);
 

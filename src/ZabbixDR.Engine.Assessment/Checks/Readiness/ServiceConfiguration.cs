@@ -12,7 +12,7 @@ internal sealed class ServiceConfiguration : Check<NodeFact<NextStart>[]>
 
     public override string Id => "service.configuration";
 
-    public override string Title => "The configuration of each service's next start is valid";
+    public override string Title => "Each service has a valid configuration for its next start";
 
     public override string Tries => "Asks PostgreSQL (pg_file_settings, pg_hba_file_rules), pgBackRest and "
         + "zabbix_server to read their files. Parses the files of Patroni, etcd and PgBouncer, and checks their "

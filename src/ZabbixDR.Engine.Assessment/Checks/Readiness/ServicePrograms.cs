@@ -26,12 +26,13 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
 
     public override string Id => "service.programs";
 
-    public override string Title => "The programs of each service's next start exist, and their versions fit";
+    public override string Title =>
+        "The programs for each service's next start exist, and their versions are compatible";
 
     public override string Tries => "Starts Patroni, PostgreSQL's programs, etcd, PgBouncer, pgBackRest and the Zabbix "
-        + "server for their versions, as each service's account. Compares PostgreSQL with its data directory, etcd "
-        + "with the running members, pgBackRest with PostgreSQL, Zabbix with its database and with the versions "
-        + "that ZabbixDR knows, and the nodes with each other.";
+        + "server under each service's account to get their versions. Compares PostgreSQL with its data "
+        + "directory, etcd with the running members, pgBackRest with PostgreSQL, Zabbix with its database and with "
+        + "the versions that ZabbixDR knows, and the nodes with each other.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.OnlyObserves(topology);
 
@@ -54,7 +55,7 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
         {
             var effect = broken == service.Programs[0] ? "cannot start again" : "is incomplete";
             var finding = $"{name} {effect}: its program {broken.Path} is missing or broken ({broken.Text})";
-            var remedy = $"Install {name} on {node} again.";
+            var remedy = $"Reinstall {name} on {node}.";
 
             // Patroni promotes with PostgreSQL's programs. The other services only have to keep running.
             Capability? needed = name == InstalledService.Postgres ? new(CapabilityKind.Promotion) : null;
@@ -80,7 +81,7 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
                 AgainstPostgres(state, node, version) ?? AgainstOthers(state, all, one, version),
             _ => AgainstOthers(state, all, one, version),
         };
-        return fault ?? Verdict.Pass(node, "a version that fits", main.Text);
+        return fault ?? Verdict.Pass(node, "a compatible version", main.Text);
     }
 
     private static DrCheck? AgainstDataDirectory(DeploymentState state, string? node, InstalledService service)
@@ -108,7 +109,7 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
         }
 
         var cluster = running.ToString(2);
-        var finding = $"etcd's next start has version {version}, and the running cluster has {cluster}";
+        var finding = $"etcd would next start with version {version}, but the running cluster has {cluster}";
         return (version.Major == running.Major ? version.Minor - running.Minor : -1) switch
         {
             0 => null,
@@ -130,7 +131,7 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
             node,
             database.ToString(2),
             $"{version}",
-            $"the Zabbix server's next start has version {version}, and the database has {database.ToString(2)}",
+            $"the Zabbix server would next start with version {version}, but the database has {database.ToString(2)}",
             $"Install Zabbix {database.ToString(2)} on {node}, or upgrade all servers and the database together.");
     }
 
@@ -152,7 +153,7 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
                 node,
                 $"{Short(first)} or later",
                 Short(version),
-                $"pgBackRest version {Short(version)} does not know PostgreSQL {postgres}, so it cannot archive, "
+                $"pgBackRest version {Short(version)} does not support PostgreSQL {postgres}, so it cannot archive, "
                 + "back up or restore",
                 $"Upgrade pgBackRest on {node} to {Short(first)} or later, the same version on all nodes.")
             : null;

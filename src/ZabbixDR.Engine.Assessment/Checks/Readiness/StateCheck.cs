@@ -16,7 +16,7 @@ internal abstract class StateCheck : Check<ValueTuple>
     /// <summary>The result where no single server is known to be the primary.</summary>
     protected static DrCheck WithoutPrimary(DeploymentState state, string expected)
     {
-        const string Remedy = "Get-DrScenario tells what has happened.";
+        const string Remedy = "Get-DrScenario shows what has happened.";
         var unread = state.Servers.Where(server => server.IsWriter is null)
             .Select(server => server.Facts.Unknown).FirstOrDefault();
         var finding = state.Writers.Count == 0

@@ -22,7 +22,7 @@ internal sealed class WalRoom : Check<WalSpace?>
     public override string Title => "pg_wal has space for a night without archiving";
 
     public override string Tries =>
-        "Measures the free space of pg_wal on each server, and divides it by the primary's rate of WAL.";
+        "Measures the free space of pg_wal on each server, and divides it by the rate at which the primary writes WAL.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
 
@@ -96,7 +96,7 @@ internal sealed class WalRoom : Check<WalSpace?>
         {
             return free is null
                 ? Verdict.Unknown(archiver.Node, "the free space of pg_wal cannot be read", "Run df -h as root there.")
-                : Verdict.Unknown(archiver.Node, "PostgreSQL has only just started", "Repeat the check.");
+                : Verdict.Unknown(archiver.Node, "PostgreSQL has only just started", "Run the check again.");
         }
 
         // If no segment was closed, less than one was written: that is an upper bound of the rate.
@@ -107,7 +107,7 @@ internal sealed class WalRoom : Check<WalSpace?>
         var finding = $"{(archiver.IsFailing ? "archiving fails" : "if archiving fails")}, {end} after about "
             + $"{Ages.Text(left)}: {ByteSize.ToText((long)perHour)} an hour, measured over {Ages.Text(time)}";
         var expected = $"at least {Ages.Text(s_least)}";
-        const string Remedy = "Enlarge the file system of pg_wal, and archive-push-queue-max if it is set.";
+        const string Remedy = "Enlarge the file system of pg_wal, and raise archive-push-queue-max if it is set.";
         return left < s_least && (time >= s_sample || archiver.IsFailing)
             ? Verdict.Warn(archiver.Node, expected, Ages.Text(left), finding, Remedy)
             : Verdict.Pass(archiver.Node, expected, Ages.Text(left)) with { Finding = finding };

@@ -14,7 +14,7 @@ internal sealed class WalSenderTimeout : StateCheck
 
     public override string Title => "A dead standby does not delay a failover";
 
-    public override string Tries => "Reads the wal_sender_timeout in force on each server.";
+    public override string Tries => "Reads the wal_sender_timeout in effect on each server.";
 
     public override StateParts Parts => StateParts.ServerDetails;
 
@@ -33,8 +33,8 @@ internal sealed class WalSenderTimeout : StateCheck
                 server,
                 expected,
                 actual,
-                "if a site is lost together with the quorum of etcd, the old primary cannot stop before this time "
-                    + "is over, and nothing can be written until then",
-                $"Run Set-PatroniConfiguration -Parameter @{{ wal_sender_timeout = '10s' }}. It needs no restart.");
+                "if a site is lost together with etcd's quorum, the old primary cannot stop until this timeout "
+                    + "expires, and nothing can be written until then",
+                $"Run Set-PatroniConfiguration -Parameter @{{ wal_sender_timeout = '10s' }}. No restart is needed.");
     }
 }

@@ -38,10 +38,10 @@ internal sealed class ZabbixDatabasePath : Check<NodeFact<DatabasePath>[]>
 
     public override string Title => "Zabbix reaches the database, whichever server is the primary";
 
-    public override string Tries => "From each Zabbix server, with its database settings and its unit's variables: a "
-        + "login and a query at DBHost, at PostgreSQL on each server, and at the primary's pooler. A connection "
-        + "without a login to each other pooler. Each pooler's own login to its server. A request to each site's "
-        + "database address. Checks that a list in DBHost follows the primary.";
+    public override string Tries => "From each Zabbix server, with its database settings and its unit's variables: "
+        + "logs in and runs a query at DBHost, at PostgreSQL on each server, and at the primary's pooler. Connects to "
+        + "every other pooler without logging in. Tries each pooler's own login to its server. Sends a request to each "
+        + "site's database address. Checks that a list in DBHost follows the primary.";
 
     public override string? NotApplicable(DrTopology topology) => new ZabbixServers().NotApplicable(topology);
 
@@ -110,7 +110,7 @@ internal sealed class ZabbixDatabasePath : Check<NodeFact<DatabasePath>[]>
         return NodeTrials.OnEachAsync(
             state,
             clients.Concat(standIns),
-            "Zabbix's way to the database",
+            "Zabbix's connection path to the database",
             node => FromAsync(context.Deployment, state, node, cancellation));
     }
 

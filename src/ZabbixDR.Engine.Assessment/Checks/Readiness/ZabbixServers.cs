@@ -48,7 +48,7 @@ internal sealed class ZabbixServers : StateCheck
         && state.Nodes.FirstOrDefault(one => one.Service(NodeRole.ZabbixServer) is { IsBlocked: true }) is { } node
             ? result with
             {
-                Remediation = $"A recovery has blocked Zabbix on {node}: Get-DrScenario gives the next command.",
+                Remediation = $"A recovery has blocked Zabbix on {node}: Get-DrScenario shows the next command.",
             }
             : result;
 

@@ -23,7 +23,7 @@ namespace ZabbixDR.Engine.Checks.Settings;
 /// <check id="pgbackrest.config.environment">
 /// No PGBACKREST_ variable in /etc/environment or Patroni's unit contradicts the topology.
 /// </check>
-/// <check id="pgbackrest.config.secret">A secret on the node is the one of the topology.</check>
+/// <check id="pgbackrest.config.secret">A secret on the node matches the one in the topology.</check>
 /// </checks>
 public static class ComparePgBackRestConfiguration
 {
@@ -129,7 +129,7 @@ public static class ComparePgBackRestConfiguration
             null => Comparison.Unknown(EnvironmentId, node.Name, failure!),
             [] => Comparison.Pass(EnvironmentId, node.Name, Expected, Expected),
             _ => Comparison.Fail(
-                EnvironmentId, node.Name, Expected, actual, $"pgBackRest prefers {actual} to its configuration") with
+                EnvironmentId, node.Name, Expected, actual, $"{actual} overrides pgBackRest's configuration") with
             {
                 Remediation = "Remove the variable, or correct the topology file.",
             },
@@ -229,7 +229,7 @@ public static class ComparePgBackRestConfiguration
             ? Comparison.Pass(AcceptedId, node, Expected, Expected)
             : Comparison.Fail(AcceptedId, node, Expected, actual, $"pgBackRest reports: {actual}") with
             {
-                Remediation = "Remove the option, or install a pgBackRest version that knows it.",
+                Remediation = "Remove the option, or install a pgBackRest version that supports it.",
             };
     }
 
@@ -253,7 +253,7 @@ public static class ComparePgBackRestConfiguration
                 return Comparison.Fail(NodesId, null, Expected, actual, finding) with
                 {
                     Remediation = "Run Install-PgBackRestConfiguration. If the topology has no key for this option, "
-                        + "correct it on the node. After a failover, the file of the other node is used.",
+                        + "correct it on the node. After a failover, the other node's file is used.",
                 };
             });
     }

@@ -16,7 +16,7 @@ internal static class Comparison
                 node,
                 expected,
                 actual ?? "absent",
-                $"{id} is {expected} in the topology file, but really {actual ?? "absent"}");
+                $"{id} is {expected} in the topology file, but is actually {actual ?? "absent"}");
 
     /// <summary>The values agree.</summary>
     public static DrCheck Pass(string id, string? node, string? expected, string? actual) => new()

@@ -6,13 +6,13 @@ namespace ZabbixDR.Engine.Checks.Settings;
 /// <summary>Compares the topology file with the running process of a single server.</summary>
 /// <checks commands="Test-DrTopology">
 /// <check id="postgres.unit">
-/// The single server at the topology's port has its unit and directories, and no other program manages it.
+/// The single server on the topology's port has the expected unit and directories, and no other program manages it.
 /// </check>
 /// </checks>
 internal static class InstanceComparison
 {
     private const string Id = "postgres.unit";
-    private const string Expected = "the server of the topology";
+    private const string Expected = "the server in the topology";
 
     /// <param name="topology">The topology file.</param>
     /// <param name="node">The server's node.</param>

@@ -6,10 +6,10 @@ namespace ZabbixDR.Engine.Checks.Settings;
 
 /// <summary>Tries the logins of the topology file. Many are otherwise first used in the middle of a recovery.</summary>
 /// <checks commands="Test-DrTopology">
-/// <check id="etcd.login">etcd accepts the login of the topology.</check>
-/// <check id="patroni.login">Patroni's REST API accepts the login of the topology.</check>
-/// <check id="postgres.login">PostgreSQL accepts the login of the topology.</check>
-/// <check id="zabbix.login">Each frontend accepts the API token of the topology.</check>
+/// <check id="etcd.login">etcd accepts the login in the topology.</check>
+/// <check id="patroni.login">Patroni's REST API accepts the login in the topology.</check>
+/// <check id="postgres.login">PostgreSQL accepts the login in the topology.</check>
+/// <check id="zabbix.login">Each frontend accepts the API token in the topology.</check>
 /// </checks>
 internal static class LoginTrials
 {

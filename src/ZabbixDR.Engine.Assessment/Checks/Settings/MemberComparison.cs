@@ -11,8 +11,8 @@ namespace ZabbixDR.Engine.Checks.Settings;
 
 /// <summary>Reports <see cref="MemberDrift"/> with one result for each node and each unlisted member.</summary>
 /// <checks commands="Test-DrTopology">
-/// <check id="etcd.members">etcd's members and their addresses are those of the topology.</check>
-/// <check id="patroni.members">Patroni's members and their addresses are those of the topology.</check>
+/// <check id="etcd.members">etcd's members and their addresses match the topology.</check>
+/// <check id="patroni.members">Patroni's members and their addresses match the topology.</check>
 /// </checks>
 internal static class MemberComparison
 {

@@ -10,27 +10,27 @@ namespace ZabbixDR.Engine.Checks.Settings;
 /// <param name="topology">The topology file.</param>
 /// <checks commands="Test-DrTopology">
 /// <check id="node.reachable">The node can be reached.</check>
-/// <check id="node.machineId">The node has the machine id of the topology.</check>
-/// <check id="node.roles">The services of the node's roles run, and those of other roles do not.</check>
+/// <check id="node.machineId">The node's machine id matches the topology.</check>
+/// <check id="node.roles">The services of the node's roles are running, and those of other roles are not.</check>
 /// <check id="patroni.configFile">Patroni uses the configuration file that the topology names.</check>
 /// <check id="patroni.name">Patroni's member name is the name of the node.</check>
-/// <check id="patroni.namespace">Patroni uses the key prefix of the topology.</check>
-/// <check id="patroni.rest.port">Patroni's REST API has the port of the topology.</check>
-/// <check id="patroni.scope">Patroni has the cluster name of the topology.</check>
-/// <check id="pooler.unit">The connection pooler runs.</check>
+/// <check id="patroni.namespace">Patroni's key prefix matches the topology.</check>
+/// <check id="patroni.rest.port">The port of Patroni's REST API matches the topology.</check>
+/// <check id="patroni.scope">Patroni's cluster name matches the topology.</check>
+/// <check id="pooler.unit">The connection pooler is running.</check>
 /// <check id="postgres.configDirectory">A single server's postgresql.conf is where the topology expects it.</check>
-/// <check id="postgres.dataDirectory">Patroni or postgresql.conf names the data directory of the topology.</check>
-/// <check id="postgres.port">Patroni gives PostgreSQL the port of the topology.</check>
-/// <check id="postgres.version">The data directory has the major version of the topology.</check>
+/// <check id="postgres.dataDirectory">Patroni or postgresql.conf names the topology's data directory.</check>
+/// <check id="postgres.port">The port that Patroni sets for PostgreSQL matches the topology.</check>
+/// <check id="postgres.version">The data directory's major version matches the topology.</check>
 /// <check id="pgbackrest.cipherPass">
 /// The repository is encrypted on the node if, and only if, the topology says so.
 /// </check>
 /// <check id="pgbackrest.configFile">pgBackRest's configuration file exists.</check>
-/// <check id="pgbackrest.dataDirectory">pg1-path is the data directory of the topology.</check>
-/// <check id="pgbackrest.repository">The repository has the type and the path of the topology.</check>
-/// <check id="pgbackrest.repository.bucket">The repository has the bucket of the topology.</check>
-/// <check id="pgbackrest.repository.host">The node uses the repository host of the topology.</check>
-/// <check id="pgbackrest.stanza">pgBackRest's configuration has the stanza of the topology.</check>
+/// <check id="pgbackrest.dataDirectory">pg1-path matches the data directory in the topology.</check>
+/// <check id="pgbackrest.repository">The repository's type and path match the topology.</check>
+/// <check id="pgbackrest.repository.bucket">The repository's bucket matches the topology.</check>
+/// <check id="pgbackrest.repository.host">The node's repository host matches the topology.</check>
+/// <check id="pgbackrest.stanza">pgBackRest's configuration has the stanza that the topology names.</check>
 /// </checks>
 internal sealed class NodeComparison(DrTopology topology)
 {
@@ -116,7 +116,7 @@ internal sealed class NodeComparison(DrTopology topology)
                 node.Name,
                 $"no {name}",
                 actual,
-                $"{unit} runs, but the node does not have the role {name} in the topology file",
+                $"{unit} is running, but the node does not have the role {name} in the topology file",
                 "Add the role, or stop the service."),
             _ => null,
         };

@@ -8,10 +8,10 @@ namespace ZabbixDR.Engine.Checks.Settings;
 /// <checks commands="Test-DrTopology">
 /// <check id="pgbackrest.retention.archive">WAL is kept as long as the full backups that it belongs to.</check>
 /// <check id="pgbackrest.retention.diff">
-/// The retention of differential backups is that of the topology. It is unlimited if the topology keeps backups.
+/// The retention of differential backups matches the topology. It is unlimited if the topology keeps backups.
 /// </check>
 /// <check id="pgbackrest.retention.full">
-/// The retention of full backups is that of the topology, in the same unit: backups or days. It is unlimited if the
+/// The retention of full backups matches the topology, in the same unit: backups or days. It is unlimited if the
 /// topology keeps backups.
 /// </check>
 /// </checks>
@@ -37,7 +37,8 @@ internal static class RetentionComparison
                 node,
                 shorter.FullText ?? "every full backup",
                 shorter.ArchiveText!,
-                $"the WAL of only {shorter.ArchiveText} is kept, so older backups allow no point-in-time recovery",
+                $"the WAL of only {shorter.ArchiveText} is kept, so older backups cannot be used for "
+                    + "point-in-time recovery",
                 $"If that is not intended, remove repo{repository.Number}-retention-archive and its -type.");
         }
 
@@ -49,7 +50,7 @@ internal static class RetentionComparison
             var check = Comparison.Same(id, node, text(stated), expire == backup ? expire : both);
             return check.Status == CheckStatus.Pass || !repository.KeepsBackups ? check : check with
             {
-                Finding = "the topology keeps backups, so pgBackRest must remove none by itself: "
+                Finding = "the topology keeps backups, so pgBackRest must not remove any by itself: "
                     + $"repo{repository.Number}-retention-{option} must be {check.Expected}, but is {check.Actual}",
                 Remediation = "Run Install-PgBackRestConfiguration -Merge.",
             };

@@ -80,7 +80,7 @@ internal abstract class CertificateCheck : Check<NodeFact<CertificateReading[]>[
         {
             var remedy = node is null
                 ? "Correct the path in the topology file, or the permissions of the file."
-                : "Check that the service runs, and accepts new connections.";
+                : "Check that the service is running and accepts new connections.";
             return Verdict.Unknown(node, $"{reading.Name} cannot be read: {reason}", remedy);
         }
 

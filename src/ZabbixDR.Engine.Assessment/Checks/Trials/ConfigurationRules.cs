@@ -27,7 +27,7 @@ internal static class ConfigurationRules
 
         if (!s_stores.Any(store => own.Has(store)))
         {
-            yield return $"{own.Path} has no section etcd3";
+            yield return $"{own.Path} has no etcd3 section";
         }
 
         string[][] needed = [["restapi", "listen"], ["postgresql", "listen"], ["postgresql", "data_dir"]];

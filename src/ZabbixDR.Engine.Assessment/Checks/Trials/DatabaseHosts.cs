@@ -103,19 +103,20 @@ internal sealed record DatabaseHosts(ZabbixStartup Zabbix)
         }
         else if (HasPorts)
         {
-            var finding = $"DBHost has the form host:port, which Zabbix {Version} takes for a host name";
+            var finding = $"DBHost has the form host:port, which Zabbix {Version} treats as a host name";
             yield return Fail(finding, $"Move the port to DBPort in {Zabbix.Path}.", CapabilityKind.ZabbixLogin);
         }
         else if (!AsksForPrimary && (hasMetStandby || named.Exists(server => server is not null)))
         {
-            var finding = $"DBHost is a list, and Zabbix {Version} takes the first host that answers, also a standby";
+            var finding =
+                $"DBHost is a list, and Zabbix {Version} uses the first host that answers, even if it is a standby";
             var remedy = DropIn(state, node, "PGTARGETSESSIONATTRS=read-write PGCONNECT_TIMEOUT=5");
             yield return Fail(finding, remedy, CapabilityKind.SkipStandbys);
         }
         else if (!HasTimeout)
         {
             const string Finding = "DBHost is a list, and Zabbix has no connection timeout: each new connection "
-                + "waits for a dead host until the kernel gives up";
+                + "waits for a dead host until the kernel times out";
             yield return Verdict.Warn(node, Expected, actual, Finding, DropIn(state, node, "PGCONNECT_TIMEOUT=5"));
         }
 

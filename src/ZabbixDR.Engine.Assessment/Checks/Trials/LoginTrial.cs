@@ -33,8 +33,8 @@ internal sealed record LoginTrial(string Subject, string Remedy)
 
     public DrCheck Evaluate(string node)
     {
-        const string Network = "Check that the service listens at this address, and that no firewall is in the way.";
-        const string Limit = "End idle connections, or raise the limit that the message names.";
+        const string Network = "Check that the service listens at this address, and that no firewall blocks it.";
+        const string Limit = "Close idle connections, or raise the limit that the message names.";
         var check = Result switch
         {
             _ when Obstacle is not null => Unexamined.ByDesign(node, $"{Subject} could not be tried: {Obstacle}"),
@@ -45,9 +45,9 @@ internal sealed record LoginTrial(string Subject, string Remedy)
             { Outcome: LoginOutcome.ReadOnly } => Fault("read-only", "reaches a server that accepts no writes", Remedy),
             { Outcome: LoginOutcome.StalePool } =>
                 Fault("read-only", "fails, because PgBouncer still reports the primary as a standby", Remedy),
-            { Outcome: LoginOutcome.Full } => Fault("refused", "finds no free connection", Limit),
-            { IsAnswer: true } => Fault("no connection", "gets no new connection", "See Get-DrScenario."),
-            _ => Fault("no connection", "gets no new connection", Network),
+            { Outcome: LoginOutcome.Full } => Fault("refused", "finds no free connection slot", Limit),
+            { IsAnswer: true } => Fault("no connection", "cannot open a new connection", "See Get-DrScenario."),
+            _ => Fault("no connection", "cannot open a new connection", Network),
         };
         check = check with { Verifies = Verifies, LeavesNoDoubt = IsOptional || (Down is not null && !IsUnread) };
         return IsOptional && check.Status == CheckStatus.Fail ? check with { Status = CheckStatus.Warn } : check;

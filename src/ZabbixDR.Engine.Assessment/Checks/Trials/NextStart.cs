@@ -203,7 +203,7 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
     {
         var lines = $"{answer.Error}\n{answer.Output}".Split('\n', StringSplitOptions.RemoveEmptyEntries);
         var line = Array.Find(lines, one => one.Contains("ERROR", StringComparison.Ordinal));
-        return PgBackRestNoise().Replace(line ?? $"pgBackRest ends with {answer.ExitCode}", "");
+        return PgBackRestNoise().Replace(line ?? $"pgBackRest exited with code {answer.ExitCode}", "");
     }
 
     private static async Task<string?> FindDataDirectoryFaultAsync(

@@ -57,8 +57,8 @@ internal static class NodeTrials
     /// <summary>Why a PostgreSQL server cannot answer; null if nothing is known against it.</summary>
     public static NotTried? WhyDown(DeploymentState state, ServerReading server) => server.Facts.Unknown?.Id switch
     {
-        PostgresErrors.NotRunningId => $"PostgreSQL does not run on {server.Name}",
-        PostgresErrors.NotAcceptingId => $"PostgreSQL accepts no connections on {server.Name}",
+        PostgresErrors.NotRunningId => $"PostgreSQL is not running on {server.Name}",
+        PostgresErrors.NotAcceptingId => $"PostgreSQL is not accepting connections on {server.Name}",
         _ => state.Answers(server.Name) ? null : NotTried.Silent(server.Name),
     };
 

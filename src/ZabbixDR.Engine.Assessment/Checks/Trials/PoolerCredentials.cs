@@ -59,7 +59,7 @@ internal sealed record PoolerCredentials(string Database, string User)
 
             if (PgBouncerUsers.IsScram(secret) && !hasKeys)
             {
-                return login with { Fault = $"it needs the plain password of {role}, and has only a SCRAM secret" };
+                return login with { Fault = $"it needs {role}'s plain-text password, and has only a SCRAM secret" };
             }
 
             if (digests.GetValueOrDefault(role) != Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(secret))))

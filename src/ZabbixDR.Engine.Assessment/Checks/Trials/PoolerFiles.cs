@@ -71,7 +71,7 @@ internal sealed class PoolerFiles(PgBouncerFile settings, string? users, string?
             var secret when PgBouncerUsers.IsMd5(secret) && methods.All(method => method == "scram-sha-256") =>
                 $"{settings["auth_file"]} has an MD5 hash for {user}, which auth_type scram-sha-256 cannot use",
             var secret when password is not null && !PgBouncerUsers.Matches(secret, user, password) =>
-                $"{settings["auth_file"]} has another password for {user} than DBPassword",
+                $"{settings["auth_file"]} has a password for {user} that differs from DBPassword",
             _ => null,
         };
     }

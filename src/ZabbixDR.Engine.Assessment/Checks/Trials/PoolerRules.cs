@@ -93,7 +93,7 @@ internal static partial class PoolerRules
 
     private static string? OfChoice(string name, string value) =>
         s_choices.GetValueOrDefault(name) is { } choices && !choices.Contains(value, StringComparer.OrdinalIgnoreCase)
-            ? $"{name} is none of {string.Join(", ", choices)}"
+            ? $"{name} is not one of {string.Join(", ", choices)}"
             : null;
 
     [GeneratedRegex(

@@ -123,8 +123,8 @@ internal sealed class ZabbixLoginTrials(
         {
             LoginOutcome.StalePool =>
                 $"On {state.Primary?.Name ?? "the primary"}, run: systemctl restart {Pooler.Unit}",
-            LoginOutcome.ReadOnly => $"Make DBHost in {Zabbix.Path} lead to the primary: "
-                + $"{LayoutAdvice.Of(state.Topology).FollowPrimary}. If it does lead there, turn "
+            LoginOutcome.ReadOnly => $"Make DBHost in {Zabbix.Path} point to the primary: "
+                + $"{LayoutAdvice.Of(state.Topology).FollowPrimary}. If it already does, turn "
                 + "default_transaction_read_only off.",
             _ => trial.Remedy,
         };

@@ -75,8 +75,8 @@ public sealed class KeepingSettingsTests
 
     [Theory]
     [InlineData("repo=1,full=2,monthly=12", null)]
-    [InlineData("repo=1,full=2,monthly=6", "may remove backups that it keeps")]
-    [InlineData("repo=12,full=2,monthly=12", "let nothing expire")]
+    [InlineData("repo=1,full=2,monthly=6", "may remove backups that the topology keeps")]
+    [InlineData("repo=12,full=2,monthly=12", "never expire anything")]
     public void Readiness_names_a_job_with_another_retention_than_the_topology(string installed, string? finding)
     {
         var fault = BackupExpiry.OfJobs("pg", WithKeep() with { RetentionMonthly = 12 }, [installed]);

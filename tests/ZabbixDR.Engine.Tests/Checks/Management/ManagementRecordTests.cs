@@ -25,8 +25,8 @@ public sealed class ManagementRecordTests
     [Theory]
     [InlineData("configuration.age", 180, null)]
     [InlineData("configuration.age", 181, "is 3 h 1 min old")]
-    [InlineData("configuration.age", -6, "6 min ahead")]
-    [InlineData("backup.age", 0, "does not have this check")]
+    [InlineData("configuration.age", -6, "6 min in the future")]
+    [InlineData("backup.age", 0, "does not include this check")]
     public void A_record_counts_only_while_it_is_fresh(string id, int minutes, string? reason)
     {
         var why = RecordedCheck.WhyNot(Record, id, Record.At.AddMinutes(minutes), CheckThresholds.DefaultRecordAge);

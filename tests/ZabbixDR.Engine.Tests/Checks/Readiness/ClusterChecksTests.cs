@@ -41,7 +41,7 @@ public sealed class ClusterChecksTests
     {
         Assert.Equal(CheckStatus.Pass, new ClusterCandidate().First(s_healthy).Status);
         Fails(s_healthy with { StandbyStatus = """ "tags": { "nofailover": true } """ }, "nofailover");
-        Fails(s_healthy with { StandbyState = "running" }, "does not stream");
+        Fails(s_healthy with { StandbyState = "running" }, "is not streaming");
         Fails(s_healthy with { Lag = 2 << 20 }, "behind");
         Fails(s_healthy.Without(B), "no standby");
 

@@ -18,7 +18,8 @@ public sealed class CollationVersionsTests
 
         Assert.Equal([CheckStatus.Pass, CheckStatus.Fail], rows.Select(row => row.Status));
         Assert.Equal("database zabbix: built with 2.36, the host has 2.41", rows[1].Actual);
-        Assert.StartsWith($"Give {B} the operating system", rows[1].Remediation, StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"Install the same operating system release on {B}", rows[1].Remediation, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -86,6 +86,6 @@ public sealed class LimitChecksTests
         var running = new ClusterSyncStandby().First(s_healthy with { StandbyState = "running" });
 
         Assert.StartsWith($"Start Patroni on {B}.", stopped.Remediation, StringComparison.Ordinal);
-        Assert.StartsWith($"{B} does not stream", running.Remediation, StringComparison.Ordinal);
+        Assert.StartsWith($"{B} is not streaming", running.Remediation, StringComparison.Ordinal);
     }
 }

@@ -115,7 +115,7 @@ public sealed class LoginTests
 
         Assert.Null(files.Obstacle("zabbix", "zabbix", "pw"));
         Assert.Equal(
-            "/users has another password for zabbix than DBPassword",
+            "/users has a password for zabbix that differs from DBPassword",
             files.Obstacle("zabbix", "zabbix", "other"));
         Assert.Equal("/users has no password for web", files.Obstacle("zabbix", "web", "pw"));
         Assert.Equal("[databases] has no entry for db", files.Obstacle("db", "zabbix", "pw"));

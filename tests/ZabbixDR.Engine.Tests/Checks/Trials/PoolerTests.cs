@@ -62,7 +62,7 @@ public sealed class PoolerTests
 
     [Theory]
     [InlineData(Rules, "pw", null)]
-    [InlineData(Rules, "other", "/users has another password for zabbix than DBPassword")]
+    [InlineData(Rules, "other", "/users has a password for zabbix that differs from DBPassword")]
     [InlineData("host all all all reject", "pw", "/hba has no rule that admits zabbix to zabbix over TCP")]
     public async Task With_hba_the_method_comes_from_the_rules(string rules, string password, string? obstacle) =>
         Assert.Equal(
@@ -75,11 +75,11 @@ public sealed class PoolerTests
     [InlineData("[pgbouncer]\nmax_client_conn = many", "max_client_conn must be a number")]
     [InlineData("[pgbouncer]\nlog_connections = on", "log_connections must be a number")]
     [InlineData("[pgbouncer]\npkt_buf =", "pkt_buf must be a number")]
-    [InlineData("[pgbouncer]\nclient_tls_sslmode = required", "client_tls_sslmode is none of")]
+    [InlineData("[pgbouncer]\nclient_tls_sslmode = required", "client_tls_sslmode is not one of")]
     [InlineData("[databases]\nzabbix = host=a sslmode=require", "[databases] has no parameter sslmode")]
     [InlineData("[databases]\nzabbix = host=a ; note", "the entry is not a list")]
     [InlineData("[databases]\nzabbix = port=none", "port is not a number")]
-    [InlineData("[users]\nzabbix = pool_mode=sometimes", "pool_mode is none of")]
+    [InlineData("[users]\nzabbix = pool_mode=sometimes", "pool_mode is not one of")]
     public async Task A_value_that_stops_PgBouncer_is_named_with_its_line(string text, string fault) =>
         Assert.StartsWith(
             $"line 2 of /p.ini: {fault}",

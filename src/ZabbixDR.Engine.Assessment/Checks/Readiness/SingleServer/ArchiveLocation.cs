@@ -11,7 +11,7 @@ internal sealed class ArchiveLocation : StorageCheck
 
     public override string Id => "configuration.location";
 
-    public override string Title => "The configuration archives outlive the loss of the database host";
+    public override string Title => "The configuration archives survive the loss of the database host";
 
     public override string Tries => "Single server: if the module runs on the database host, finds the storage of "
         + "configuration.directory, and of the copies on other nodes and in the repositories.";

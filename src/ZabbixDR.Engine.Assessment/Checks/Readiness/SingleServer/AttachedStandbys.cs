@@ -9,13 +9,13 @@ internal sealed class AttachedStandbys : NodeCheck<IReadOnlyList<string>>
 {
     private const string Expected = "no standby";
 
-    private const string Remedy = "In a recovery, give -AcceptStandbyRebuild to Restore-PgPointInTime, and then "
+    private const string Remedy = "In a recovery, pass -AcceptStandbyRebuild to Restore-PgPointInTime, and then "
         + "rebuild the standby with pg_basebackup. If you are prepared for that, accept this warning in "
         + "readiness.accepted.";
 
     public override string Id => "server.standbys";
 
-    public override string Title => "No standby must be rebuilt by hand after a recovery";
+    public override string Title => "No standby has to be rebuilt by hand after a recovery";
 
     public override string Tries => "Single server: looks for physical WAL senders and slots, and for "
         + "synchronous_standby_names, as Restore-PgPointInTime does.";

@@ -8,10 +8,10 @@ internal sealed class BackupLogin : LoginCheck
 {
     public override string Id => "backup.login";
 
-    public override string Title => "PostgreSQL accepts a new login of pgBackRest";
+    public override string Title => "PostgreSQL accepts a new login from pgBackRest";
 
     public override string Tries =>
-        "Single server: pgBackRest's login to the server, whose data directory must be its pg-path.";
+        "Single server: tries pgBackRest's login to the server, whose data directory must be its pg-path.";
 
     public override string? NotApplicable(DrTopology topology) =>
         Sections.MissingPgBackRest(topology) ?? Sections.OnlyObserves(topology);

@@ -10,11 +10,11 @@ namespace ZabbixDR.Engine.Checks.Readiness.SingleServer;
 internal sealed class KeyLocation : StorageCheck
 {
     private const string Remedy = "Keep a copy of the key away from this host, for example in a password manager. "
-        + "No check can see that copy, so then accept this warning in readiness.accepted.";
+        + "No check can see that copy, so afterwards accept this warning in readiness.accepted.";
 
     public override string Id => "configuration.key-location";
 
-    public override string Title => "The key of the configuration archives outlives the loss of the database host";
+    public override string Title => "The key of the configuration archives survives the loss of the database host";
 
     public override string Tries =>
         "Single server: if the module runs on the database host, finds the storage of configuration.key.";

@@ -11,7 +11,7 @@ internal sealed class RepositoryLocation : StorageCheck
 
     public override string Id => "repository.location";
 
-    public override string Title => "The backups outlive the loss of the database host";
+    public override string Title => "The backups survive the loss of the database host";
 
     public override string Tries => "Single server: compares the file system and the disks of each repository with "
         + "those of the data directory and of pg_wal. Reads archive_timeout, which bounds the loss.";

@@ -9,10 +9,10 @@ internal sealed class ServerRunning : StateCheck
 
     public override string Id => "server.running";
 
-    public override string Title => "PostgreSQL accepts writes, and is the instance of the topology";
+    public override string Title => "PostgreSQL accepts writes, and is the instance in the topology";
 
-    public override string Tries => "Single server: asks PostgreSQL whether it accepts writes. With the profile "
-        + "Operate, compares its data directory, configuration directory and unit with the topology.";
+    public override string Tries => "Single server: asks PostgreSQL whether it accepts writes. With the Operate "
+        + "profile, compares its data directory, configuration directory and unit with the topology.";
 
     public override StateParts Parts => StateParts.ServerRoles;
 
@@ -26,6 +26,6 @@ internal sealed class ServerRunning : StateCheck
             { Postgres.Status: { IsInRecovery: false } status } =>
                 Verdict.Pass(server.Name, Expected, $"{Expected}, timeline {status.Timeline}"),
             { Postgres.Evidence: var evidence } => Verdict.Fail(
-                server.Name, Expected, "it does not", $"PostgreSQL {evidence}", "Get-DrScenario tells what to do."),
+                server.Name, Expected, "it does not", $"PostgreSQL {evidence}", "Get-DrScenario shows what to do."),
         });
 }

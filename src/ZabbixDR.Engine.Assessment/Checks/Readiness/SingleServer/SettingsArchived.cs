@@ -50,7 +50,7 @@ internal sealed class SettingsArchived : Check<ArchivedSettings>
                 _ => Verdict.Fail(
                     node,
                     Expected,
-                    "in none",
+                    "in no backup",
                     $"neither the database's backups nor the newest archive has {string.Join(" and ", missing)}",
                     "Run Backup-DrConfiguration. If that does not help, correct postgres.configDirectory or "
                     + "configuration.exclude in the topology file."),

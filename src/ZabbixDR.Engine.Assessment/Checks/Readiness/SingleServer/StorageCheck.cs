@@ -6,10 +6,10 @@ namespace ZabbixDR.Engine.Checks.Readiness.SingleServer;
 /// <summary>A check of what is lost together with the database host.</summary>
 internal abstract class StorageCheck : Check<HostStorage>
 {
-    protected const string Expected = "on another host than the database";
+    protected const string Expected = "on a different host from the database";
 
     protected const string IfDiskSurvives =
-        "If that storage outlives the host, as a SAN does, accept this warning in readiness.accepted.";
+        "If that storage survives the loss of the host, as a SAN does, accept this warning in readiness.accepted.";
 
     public override StateParts Parts => StateParts.Nodes;
 

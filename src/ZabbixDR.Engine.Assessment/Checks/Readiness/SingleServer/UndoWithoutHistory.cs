@@ -12,7 +12,7 @@ internal sealed class UndoWithoutHistory : NodeCheck<IReadOnlyDictionary<string,
 
     public override string Id => "recovery.undo";
 
-    public override string Title => "An undo need not restore Zabbix's history";
+    public override string Title => "An undo does not have to restore Zabbix's history";
 
     public override string Tries => "Single server: reads full_page_writes, data_checksums and wal_log_hints.";
 
