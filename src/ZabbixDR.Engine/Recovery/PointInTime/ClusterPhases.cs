@@ -17,7 +17,7 @@ internal sealed class ClusterPhases(DeploymentSession deployment, PointInTimeRec
 {
     private const string PatroniWouldStart =
         "This stops Patroni and its PostgreSQL. The primary stops last, since a standby would promote itself. "
-            + "Nobody may start PostgreSQL on the old data.";
+            + "PostgreSQL must not be started on the old data.";
     private const string PatroniMayLeaveIt =
         "Patroni leaves PostgreSQL running if it is paused, or if its own stop was interrupted.";
     private const string CheckConfiguration = "Patroni's dynamic configuration is as old as the backup, because "
@@ -101,7 +101,7 @@ internal sealed class ClusterPhases(DeploymentSession deployment, PointInTimeRec
                 id,
                 first.ToReplace(),
                 Recovery.Servers.Select(server => server.ToReplace()),
-                "After a failover since the plan was made, the run would stop the wrong server last, and recover it. "
+                "If a failover happened after planning, the run would stop the wrong server last, and recover it. "
                     + "Once all are stopped, none can fail over.") with
             {
                 Advice = advice,

@@ -45,24 +45,24 @@ internal static class InPlaceUndoPlan
         var bin = undone.Plan.Step<RecoverToTarget>().Server.BinDirectory;
         return
         [
-            StopLeftoverServer.Plan(target, restore.Data, bin, restore.User, "The run has started it to recover."),
+            StopLeftoverServer.Plan(target, restore.Data, bin, restore.User, "The run started it for the recovery."),
             EndUnits.Plan(
                 target,
                 undone.Plan.Id,
                 "Stop the units that the run started",
-                "A restore that still runs would write into the data of the new replica.",
+                "A restore that is still running would write into the data of the new replica.",
                 restore.Id,
                 StandaloneServer.Step),
             EmptyDataDirectory.Plan(target, restore.Data, restore.User, run: undone.Plan.Id),
         ];
     }
 
-    /// <error>A recovery cannot be rolled back, because no server that answers has the old data.</error>
+    /// <error>A recovery cannot be rolled back, because no reachable server has the old data.</error>
     public static DrException OldDataOverwritten(RunHistory undone) => DrException.Of(
         DrErrorKind.Precondition,
         undone.Plan.Step<RestoreBackupSet>().Node,
         $"Planning the undo of run {undone.Plan.Id}",
-        "the old data there is overwritten or out of reach, and no standby has it",
-        "Get-DrScenario tells how to go on. To get the newest state back, "
+        "the old data there is overwritten or unreachable, and no standby has it",
+        "Get-DrScenario shows the next step. To return to the latest state, "
             + "run Restore-PgPointInTime -Latest afterwards.");
 }

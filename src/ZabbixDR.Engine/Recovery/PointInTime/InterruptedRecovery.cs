@@ -61,7 +61,7 @@ internal sealed class InterruptedRecovery(RunHistory history)
 
         var servers = found.Servers.Where(server => server.Name != Target || history.PastReturn is null);
         return servers.FirstOrDefault(server => HasLed(server, found)) is { } primary
-            ? new($"{primary.Name} has been the primary since", AllowsUndo: !HasStoppedPatroni)
+            ? new($"{primary.Name} has been the primary in the meantime", AllowsUndo: !HasStoppedPatroni)
             : null;
     }
 
@@ -83,11 +83,11 @@ internal sealed class InterruptedRecovery(RunHistory history)
         var (changes, unread) = await DrException.TryAsync(reading).ConfigureAwait(false);
         var pause = Clock.Now > since ? Clock.Now - since : TimeSpan.Zero;
         var age = since + pause - history.Lines.Min(line => line.At);
-        var named = changes is [_, ..] ? $", in which {NameList.Of(changes, 5)}" : "";
+        var named = changes is [_, ..] ? $", during which {NameList.Of(changes, 5)}" : "";
         var isUnknown = unread is { IsUnanswered: true };
-        named = isUnknown ? $", and what was changed in Zabbix meanwhile is not known ({unread!.Finding})" : named;
+        named = isUnknown ? $", and the changes made in Zabbix since then are unknown ({unread!.Finding})" : named;
         return new ResumeLoss(
-            $"at the start, {Plan.Loses}; now also the {Ages.Text(age)} since. The run has rested for "
+            $"at the start, {Plan.Loses}; now also the {Ages.Text(age)} since. The run has been idle for "
             + $"{Ages.Text(pause)}{named}",
             isUnknown || pause > s_agreedDelay || changes is [_, ..]);
     }

@@ -154,7 +154,7 @@ public static class KeptPgData
             || (last.Status == DrRunStatus.Abandoned && !hasMoved);
         return isOver || history.PastReturn is not null
             ? null
-            : $"run {last.Plan.Id} has not ended, and its undo needs the data";
+            : $"run {last.Plan.Id} has not ended, and its rollback needs the data";
     }
 
     /// <error>The rollback of an unfinished run may still need the retained data directory.</error>
@@ -163,13 +163,13 @@ public static class KeptPgData
         data.Node,
         $"Removing {data.Path}",
         why,
-        "First bring the run to an end, and the service back. Get-DrScenario names the next command.");
+        "First finish the run and bring the service back up. Get-DrScenario shows the next command.");
 
-    /// <error>A process uses the retained data directory.</error>
+    /// <error>A process is using the retained data directory.</error>
     private static DrException KeptDataInUse(PgKeptData data, string user) => DrException.Of(
         DrErrorKind.Busy,
         data.Node,
         $"Removing {data.Path}",
-        $"{user} uses it",
+        $"{user} is using it",
         "Stop that process first. If somebody started a PostgreSQL server on this data by hand, stop it with pg_ctl.");
 }

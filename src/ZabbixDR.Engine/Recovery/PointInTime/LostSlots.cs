@@ -18,8 +18,8 @@ public static class LostSlots
         {
             messages.Report(new OperationMessage(
                 IsWarning: true,
-                $"No backup has the logical replication slots {string.Join(", ", slots)}. After the recovery, create "
-                    + "them again, and synchronize their subscribers from the start."));
+                $"Backups do not include the logical replication slots {string.Join(", ", slots)}. After the recovery, "
+                    + "re-create them, and resynchronize their subscribers from scratch."));
         }
     }
 }

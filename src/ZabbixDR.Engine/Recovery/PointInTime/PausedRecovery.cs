@@ -76,6 +76,6 @@ internal sealed class PausedRecovery(StandaloneServer server, IChangingNode node
         DrErrorKind.InvalidInput,
         null,
         $"Recovering from {from} to {time.UtcDateTime:u}",
-        "a recovery only goes forward",
-        "Name a later time. For an earlier one, answer with no and start again.");
+        "a recovery can only move forward",
+        "Enter a later time. For an earlier one, answer No and start again.");
 }

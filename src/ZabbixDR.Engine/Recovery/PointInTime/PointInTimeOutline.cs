@@ -22,14 +22,14 @@ internal static class PointInTimeOutline
         var rollback = (request.InPlace, isAlone) switch
         {
             (true, true) => "only until the restore begins: it overwrites the old data",
-            (true, false) => $"after the restore has begun only from a standby, and {Rollback("Patroni")}",
+            (true, false) => $"once the restore has begun, only from a standby, and only {Rollback("Patroni")}",
             _ => Rollback(isAlone ? "PostgreSQL" : "Patroni"),
         };
         return new PlanOutline(Keeps(request), $"{start} {Until(request)}", rollback)
         {
-            Loses = asks ? $"{plan.Loses}; and what follows until the cutover" : null,
+            Loses = asks ? $"{plan.Loses}; and all further commits until the cutover" : null,
             Down = (plan.First<FenceUnit>(), ServiceIsUp(plan)),
-            DowntimeAfterYes = $"from the cutover, without another question, {Until(request)}",
+            DowntimeAfterYes = $"from the cutover, without another prompt, {Until(request)}",
             Phases = Phases(plan, asks, isAlone ? "server" : "cluster"),
         };
     }

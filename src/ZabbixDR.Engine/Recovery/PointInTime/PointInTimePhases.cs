@@ -22,7 +22,7 @@ namespace ZabbixDR.Engine.Recovery.PointInTime;
 internal abstract class PointInTimePhases(DeploymentSession deployment, PointInTimeRecovery recovery)
 {
     private const string ZabbixWouldWrite =
-        "Its database is about to be replaced. Zabbix would write into it, or at best buffer its values.";
+        "Its database is about to be replaced. Zabbix would write to it, or at best buffer its values.";
     private const string IsRecovered = "Its data is recovered, and PostgreSQL was shut down cleanly.";
     private const string NoUndo = "Cannot be undone: new writes are in the new timeline only. The old data is kept.";
     private const string PrimaryIsUp = "The primary is up. Zabbix does not need to wait for the backup.";
@@ -225,7 +225,7 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
         target.DataDirectory,
         target.AsidePath,
         target.AsideMark,
-        "An undo needs the old data. Its WAL may also hold commits that are not archived. Nothing is deleted.");
+        "A rollback needs the old data. Its WAL may also hold commits that are not archived. Nothing is deleted.");
 
     private static StandaloneServer Standalone(DeploymentSession deployment, PointInTimeRecovery recovery)
     {

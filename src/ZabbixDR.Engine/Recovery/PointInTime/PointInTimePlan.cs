@@ -84,7 +84,7 @@ public static class PointInTimePlan
         var recovery = PointInTimeRecovery.Of(state, facts, request);
         var phases = PointInTimePhases.Of(deployment, recovery);
         var along = request.Timeline is { } timeline ? $" on timeline {timeline}" : "";
-        along += facts.Path.Gap is null ? "" : ", as far as the WAL is whole";
+        along += facts.Path.Gap is null ? "" : ", up to the gap in the WAL";
         return new PlanDraft($"Recover PostgreSQL to {request.Target}{along}", [.. Steps(deployment, recovery)])
         {
             Loses = request.KeepHistory && facts.Loss.Since is not null

@@ -112,7 +112,7 @@ internal sealed record PointInTimeRecovery(
         var server = state.Servers[0];
         if (server.Postgres.Unknown is { IsAway: true } failure)
         {
-            throw failure.With("If the host is lost, Get-DrScenario tells how to rebuild it.");
+            throw failure.With("If the host is lost, Get-DrScenario shows how to rebuild it.");
         }
 
         var primary = state.RequireAtMostOnePrimary()?.Name;

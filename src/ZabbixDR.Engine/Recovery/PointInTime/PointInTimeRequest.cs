@@ -137,9 +137,9 @@ public sealed record PointInTimeRequest(
 
     internal override string InsteadOfUndo(RunHistory history) =>
         new PointInTimeFigures(this, history).OldTimeline is { } left
-            ? $"To get the data from before the recovery back: Restore-PgPointInTime -Latest -TargetTimeline {left}"
-            : "To get the data from before the recovery back, find the timeline that it left with "
-                + "Get-PgRecoveryWindow. Give that to Restore-PgPointInTime -Latest, as -TargetTimeline.";
+            ? $"To return to the data from before the recovery: Restore-PgPointInTime -Latest -TargetTimeline {left}"
+            : "To return to the data from before the recovery, find the previous timeline with "
+                + "Get-PgRecoveryWindow. Pass it to Restore-PgPointInTime -Latest as -TargetTimeline.";
 
     internal override async Task<(DrException Failure, NewAttempt? Instead)> ExplainAsync(
         DeploymentSession deployment, DrPlan plan, DrException failure, CancellationToken cancellation)

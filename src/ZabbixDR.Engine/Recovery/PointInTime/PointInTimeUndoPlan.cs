@@ -100,7 +100,7 @@ internal static class PointInTimeUndoPlan
             :
             [
                 StopLeftoverServer.Plan(
-                    target, restore.Data, server.BinDirectory, restore.User, "The run has started it to recover."),
+                    target, restore.Data, server.BinDirectory, restore.User, "The run started it for the recovery."),
                 EndUnits.Plan(
                     target,
                     undone.Plan.Id,
@@ -167,11 +167,11 @@ internal static class PointInTimeUndoPlan
         };
 
         UnfenceUnit Unfence(FenceUnit fence) =>
-            UnfenceUnit.Plan(deployment.Nodes.Get(fence.Node!), fence.Unit, "Its data is that from before the run.");
+            UnfenceUnit.Plan(deployment.Nodes.Get(fence.Node!), fence.Unit, "It has its data from before the run.");
     }
 
     internal static string[] ToDo(RunHistory undone) => WasDown(undone)
-        ? ["PostgreSQL was down before the run, so it and Zabbix stay stopped. Get-DrScenario gives the next command."]
+        ? ["PostgreSQL was down before the run, so it and Zabbix stay stopped. Get-DrScenario shows the next command."]
         : [];
 
     // A single server that was down may have damaged data. A wait for it would keep the lock and the fences.
@@ -250,7 +250,7 @@ internal static class PointInTimeUndoPlan
         $"Planning the undo of run {undone.Id}",
         $"the old data is on timeline {timeline}, and a copy of the database has archived "
             + $"a newer one ({string.Join(", ", newer)}). The old server would look for that timeline and not start",
-        "Get-DrScenario tells how to go on: a recovery takes a timeline above that one. "
+        "Get-DrScenario shows the next step: a recovery uses a higher timeline. "
             + "If you must undo the run, first move those files out of the repository.");
 
     /// <error>The run cannot be rolled back: its old data is gone, or it passed the point of no return.</error>
@@ -258,6 +258,6 @@ internal static class PointInTimeUndoPlan
         DrErrorKind.Precondition,
         move.Node,
         $"Looking for the old data of run {undone.Id}",
-        $"{move.Aside} holds no PostgreSQL data: there was none, or it was deleted since",
-        "An undo is impossible. Get-DrScenario tells how to go on.");
+        $"{move.Aside} holds no PostgreSQL data: there was none, or it has since been deleted",
+        "A rollback is not possible. Get-DrScenario shows the next step.");
 }

@@ -28,9 +28,9 @@ internal sealed class SingleServerPhases(DeploymentSession deployment, PointInTi
         Recovery.ForeignStandbys.Count == 0
             ? null
             : "Stop the standby, and rebuild it with pg_basebackup. Do not promote it: it has the data from before "
-                + "this recovery. If it uses a replication slot, create that again.",
+                + "this recovery. If it uses a replication slot, re-create the slot.",
         HasSynchronousStandby
-            ? "Commits wait for no standby now. When yours streams again, set synchronous_standby_names again with "
+            ? "Commits no longer wait for a standby. When yours is streaming again, set synchronous_standby_names with "
                 + "ALTER SYSTEM, and reload PostgreSQL."
             : null,
     }.OfType<string>();
@@ -90,7 +90,7 @@ internal sealed class SingleServerPhases(DeploymentSession deployment, PointInTi
         .. PlanSteps.InParallel(FenceZabbix()),
         readIds,
         Primary is null ? null : NotePosition(),
-        Fence(Target.Node, Target.Unit, "Nobody may start PostgreSQL on the old data.") with
+        Fence(Target.Node, Target.Unit, "PostgreSQL must not be started on the old data.") with
         {
             TimeLimit = s_stopLimit,
         },
@@ -109,9 +109,9 @@ internal sealed class SingleServerPhases(DeploymentSession deployment, PointInTi
     private VerifyPrimaryUnchanged NotePosition() =>
         VerifyPrimaryUnchanged.Plan("verify-primary-last", Target.ToReplace(), [Target.ToReplace()]) with
         {
-            Why = "The result measures the loss up to there.",
+            Why = "The result reports the data loss up to that position.",
             Commands = ["(PostgreSQL) SELECT pg_current_wal_lsn()"],
-            What = "Note how far PostgreSQL has written its WAL",
+            What = "Record PostgreSQL's current WAL position",
             Proof = "PostgreSQL reports its position, or is down.",
         };
 }

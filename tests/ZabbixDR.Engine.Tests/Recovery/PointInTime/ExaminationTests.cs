@@ -15,7 +15,7 @@ public sealed class ExaminationTests
 
         Assert.Equal(
             [
-                "hosts that come back (1): web01", "hosts that go (1): web01",
+                "hosts that come back (1): web01", "hosts that are lost (1): web01",
                 "hosts with an earlier name (1): db01 (now db1)",
             ],
             ZabbixFindings.Compare(then, now).Select(finding => finding.Text));

@@ -179,7 +179,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
         var said = await AnswerAsync(
             $"Restore-PgPointInTime -TargetTime '{early:O}'", "Y", "T", $"{early:O}", "T", $"{later:O}", "Y");
 
-        Assert.Contains("a recovery only goes forward", said, StringComparison.Ordinal);
+        Assert.Contains("a recovery can only move forward", said, StringComparison.Ordinal);
         await Lab.WaitHealthyAsync();
         Assert.Equal("1010", await Lab.QueryAsync(Leader, "zabbix", $"SELECT count(*) FROM {Table}"));
         await LeftNothingAsync();

@@ -64,7 +64,7 @@ public sealed partial class RecoveredDataTests(LabFixture fixture, ITestOutputHe
             string[] expected =
             [
                 $"newest value {newest}Z", "hosts that come back (1): examined-host",
-                "hosts that go (1): examined-late",
+                "hosts that are lost (1): examined-late",
                 "templates that come back (1): examined-base", "tokens that work again (1): examined-token",
                 "examined (2 partitions)", "until you add one: examined",
                 "(-HoldAlerts): 1 escalation, 1 remote command",

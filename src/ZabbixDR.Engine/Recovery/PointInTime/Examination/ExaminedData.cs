@@ -96,13 +96,13 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
             (Then.Zabbix.Expired ?? []).Select(lost => lost.Name)),
         .. Findings.Listing(
             "partitions.missing",
-            "tables without a partition for the present, where Zabbix can store nothing until you add one:",
+            "tables without a partition for the current time, where Zabbix cannot store data until you add one:",
             Then.Zabbix.WithoutPartition ?? []),
         .. Findings.Listing(
-            "subscriptions", "subscriptions that go on without the changes since the target:", Subscriptions),
+            "subscriptions", "subscriptions that continue without the changes since the target:", Subscriptions),
         .. Findings.Listing(
             "unread",
-            "not examined until the recovery has ended, because a transaction that is left out locks them:",
+            "not examined until the recovery has ended, because an excluded transaction locks them:",
             Then.Zabbix.Locked),
         .. Findings.Listing(
             "unread",

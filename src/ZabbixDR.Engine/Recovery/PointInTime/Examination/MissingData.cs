@@ -12,13 +12,13 @@ public static class MissingData
             ? RecoveredDataMissing(result, missing)
             : null;
 
-    /// <error>A recovery has ended, and something that it brought back is gone again.</error>
+    /// <error>A recovery has ended, and some of the data that it recovered is missing again.</error>
     private static DrException RecoveredDataMissing(PgPointInTimeRestore result, PgRecoveryFinding missing) =>
         DrException.Of(
             DrErrorKind.InvalidData,
             result.Node,
-            "Checking the recovered data in service",
+            "Checking the recovered data in production",
             missing.Text,
-            "The service runs. If a retention job has deleted data that you need, recover again with "
-                + "-SuspendRetention, or bring a table back with Restore-PgTable.");
+            "The service is running. If a retention job has deleted data that you need, recover again with "
+                + "-SuspendRetention, or restore a table with Restore-PgTable.");
 }

@@ -23,7 +23,7 @@ internal sealed partial record SchemaMismatch(string Text, bool IsTotal)
         {
             var (said, failure) = await DrException.TryAsync(() => node.RunAsync(command, cancellation))
                 .ConfigureAwait(false);
-            var why = failure?.Finding ?? "zabbix_server -V names no release";
+            var why = failure?.Finding ?? "zabbix_server -V reports no version";
             return (node.Name, Version: ParseRelease(said?.Output ?? ""), Why: why);
         })).ConfigureAwait(false);
         return (
@@ -66,14 +66,14 @@ internal sealed partial record SchemaMismatch(string Text, bool IsTotal)
     /// <summary>The finding.</summary>
     public PgRecoveryFinding ToFinding() => Findings.Of("schema", Text);
 
-    /// <error>The recovered data is of another Zabbix version than the installed servers.</error>
+    /// <error>The recovered data is from a different Zabbix version than the installed servers.</error>
     public DrException ZabbixSchemaDiffers(string? node) => DrException.Of(
         DrErrorKind.Precondition,
         node,
         "Comparing the recovered data with the Zabbix servers",
         Text,
-        "The data was not put into service. Recover again with -LeaveZabbixStopped, then install the version of "
-            + "Zabbix that fits, and start it.");
+        "The data was not put into service. Recover again with -LeaveZabbixStopped, then install the matching "
+            + "version of Zabbix, and start it.");
 
     [GeneratedRegex(@"\(Zabbix\) ([0-9]{1,3}\.[0-9]{1,3})\.[0-9]+(?![0-9]|alpha|beta)")]
     private static partial Regex Release();

@@ -94,7 +94,7 @@ internal static partial class UndoneChanges
                 undone = [.. undone, .. await others.ConfigureAwait(false)];
             }
 
-            return isOff ? [.. undone, "perhaps more: Zabbix's audit log is switched off"] : undone;
+            return isOff ? [.. undone, "possibly more: Zabbix's audit log is disabled"] : undone;
         }
     }
 

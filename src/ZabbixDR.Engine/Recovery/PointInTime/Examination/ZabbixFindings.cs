@@ -72,7 +72,7 @@ internal static class ZabbixFindings
         return
         [
             .. Named($"{id}.back", $"{kind} that come back", OnlyIn(then, now)),
-            .. Named($"{id}.lost", $"{kind} that go", OnlyIn(now, then)),
+            .. Named($"{id}.lost", $"{kind} that are lost", OnlyIn(now, then)),
             .. Named($"{id}.renamed", $"{kind} with an earlier name", [.. renamed]),
         ];
     }

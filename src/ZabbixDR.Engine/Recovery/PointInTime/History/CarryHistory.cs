@@ -176,7 +176,7 @@ internal sealed class CarryHistory(
             .MinBy(server => server.Age.Duration())
             ?? throw HistoryErrors.ZabbixNotRestarted("it has just stopped");
         var host = hosts.Of(active)
-            ?? throw HistoryErrors.ZabbixNotRestarted($"no node of the topology runs it ({active.Address})");
+            ?? throw HistoryErrors.ZabbixNotRestarted($"its host is not in the topology ({active.Address})");
         messages?.Report(OperationMessage.Of(new OperationProgress($"Restarting the Zabbix server on {host.Name}")));
         try
         {

@@ -7,13 +7,13 @@ public static class HistoryErrors
 
     /// <summary>The error for a recovery that has succeeded, but could not carry the history.</summary>
     /// <param name="recovery">The recovery.</param>
-    /// <error>The recovery has succeeded, but -KeepHistory has not. The old data is kept.</error>
+    /// <error>The recovery succeeded, but -KeepHistory failed. The old data is kept.</error>
     public static DrException HistoryNotCarried(PgPointInTimeRestore recovery) => DrException.Of(
         DrErrorKind.Remote,
         recovery.Node,
         Carrying,
         recovery.HistoryFailure ?? "",
-        "The recovery itself has succeeded. Remove the cause, then run: "
+        "The recovery itself succeeded. Fix the cause, then run: "
             + $"Restore-ZabbixHistory {recovery.Node}:{recovery.KeptData} (with your -ExcludeItem, if any).");
 
     /// <summary>Refuses a request whose options for the history contradict the others.</summary>
@@ -34,15 +34,15 @@ public static class HistoryErrors
         null,
         "Planning the recovery",
         "-KeepHistory reads the old data, which -InPlace overwrites",
-        "Nothing was changed. Leave out one of them.");
+        "Nothing was changed. Use only one of them.");
 
     /// <error>-ExcludeItem has no meaning without -KeepHistory.</error>
     private static DrException ExcludeItemAlone() => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
         "Planning the recovery",
-        "-ExcludeItem leaves items out of -KeepHistory, which was not given",
-        "Nothing was changed. Add -KeepHistory, or leave out -ExcludeItem.");
+        "-ExcludeItem excludes items from -KeepHistory, which was not specified",
+        "Nothing was changed. Add -KeepHistory, or omit -ExcludeItem.");
 
     /// <error>No directory was named, and none has the data from before a recovery.</error>
     internal static DrException KeptHistoryMissing() => DrException.Of(
@@ -58,7 +58,7 @@ public static class HistoryErrors
         null,
         Carrying,
         $"several recoveries have kept data: {string.Join(", ", kept.Select(data => $"{data.Node}:{data.Path}"))}",
-        "Nothing was changed. Name one of them, or take all: Get-PgKeptData | Restore-ZabbixHistory");
+        "Nothing was changed. Specify one of them, or use all of them: Get-PgKeptData | Restore-ZabbixHistory");
 
     /// <error>The kept directory is not the data that was in use before a recovery.</error>
     internal static DrException KeptDataWithoutHistory(PgKeptData data) => DrException.Of(
@@ -76,20 +76,20 @@ public static class HistoryErrors
         data.Needed!,
         $"First finish the run. Get-DrRun {data.Run} shows its status.");
 
-    /// <error>No journal says to which time the database was recovered.</error>
+    /// <error>No journal records the time to which the database was recovered.</error>
     internal static DrException HistoryStartUnknown(PgKeptData data) => DrException.Of(
         DrErrorKind.NotFound,
         data.Node,
         $"Carrying history from {data.Path}",
-        $"no journal of run {data.Run} says to which time the database was recovered",
-        "Name the time of the earliest value with -After.");
+        $"no journal of run {data.Run} records the time to which the database was recovered",
+        "Specify the time of the earliest value with -After.");
 
-    /// <error>History is carried on the primary's node, and the kept data is on another one.</error>
+    /// <error>History is copied locally on the primary's node, but the kept data is on another node.</error>
     internal static DrException KeptDataNotOnPrimary(HistorySource source, string primary) => DrException.Of(
         DrErrorKind.Busy,
         source.Node,
         $"Carrying history from {source.Path}",
-        $"the primary is {primary}, and the values do not leave their node",
+        $"the primary is {primary}, and values are not copied between nodes",
         $"Make {source.Node} the primary with Invoke-PatroniSwitchover, and try again.")
         .Advising(RepairCmdlets.Switchover);
 
@@ -101,21 +101,21 @@ public static class HistoryErrors
         $"no item there matches {pattern}",
         "Nothing was written. Use the host's technical name and the item's key, as they were before the recovery.");
 
-    /// <error>Another command carries history from this kept data.</error>
+    /// <error>Another command is already copying history from this kept data.</error>
     internal static DrException HistoryCarriedByAnother(HistorySource source) => DrException.Of(
         DrErrorKind.Busy,
         source.Node,
         $"Carrying history from {source.Path}",
-        "another command does so already",
-        "Wait until it ends.");
+        "another command is already doing this",
+        "Wait until it has finished.");
 
-    /// <error>The values were carried, but the active Zabbix server could not be restarted.</error>
+    /// <error>The values were copied, but the active Zabbix server could not be restarted.</error>
     internal static DrException ZabbixNotRestarted(string reason, Exception? cause = null) => DrException.Of(
         DrErrorKind.Remote,
         null,
         "Restarting the active Zabbix server",
         reason,
-        "The values are carried, but triggers see them only after a restart. Run Restore-ZabbixHistory again. "
+        "The values were copied, but triggers see them only after a restart. Run Restore-ZabbixHistory again. "
             + "Or run it with -NoRestart, and restart the server yourself.",
         cause);
 }

@@ -14,8 +14,8 @@ internal sealed class HistoryOutput(
     private const int Named = 3;
 
     private const string NotRestarted =
-        "The active Zabbix server was not restarted. Until it is, triggers do not see the carried values, and the "
-        + "trends of the last two hours may lack some. Restore-ZabbixHistory corrects these when it runs again.";
+        "The active Zabbix server was not restarted. Until it is, triggers do not see the copied values, and the "
+        + "trends of the last two hours may be missing some. Rerun Restore-ZabbixHistory to correct them.";
 
     private static readonly JsonSerializerOptions s_json = new(RunJson.Line) { PropertyNameCaseInsensitive = true };
 
@@ -43,7 +43,7 @@ internal sealed class HistoryOutput(
                 Unmatched = pattern;
                 break;
             case ["partition", var name]:
-                Warn($"The partition {name} was made after the recovery's target. It was created again.");
+                Warn($"The partition {name} was created after the recovery target, so it has been re-created.");
                 break;
             case ["restart"]:
                 onRestart();
@@ -68,7 +68,7 @@ internal sealed class HistoryOutput(
         if (_unpaired.FindAll(item => item.Reason != ZabbixUnpairedReason.Excluded) is [_, ..] left)
         {
             var names = NameList.Of(left.Select(item => $"/{item.Host}/{item.Key} ({item.Reason})"), Named);
-            Warn($"The values of these items were not carried: {names}. Unpaired in the result lists them. "
+            Warn($"The values of these items were not copied: {names}. The result lists them in Unpaired. "
                 + "If you create or rename such an item, run Restore-ZabbixHistory again.");
         }
 

@@ -19,7 +19,7 @@ public sealed class RestoreHistory
 
     /// <summary>The question before it.</summary>
     public UserQuestion Question => new(
-        $"Carry history and trends since {_source.After.UtcDateTime:u} into the database in use", "Carry them?")
+        $"Carry history and trends since {_source.After.UtcDateTime:u} into the database in use", "Carry them over?")
     {
         Parts =
         [

@@ -23,7 +23,7 @@ internal sealed record ArchiveCurrentWal : NodeStep
     // It tries again after a minute.
     private static readonly TimeSpan s_longestStall = TimeSpan.FromSeconds(75);
 
-    private StepState _look = StepState.NotDone("the segment that the primary writes is not archived");
+    private StepState _look = StepState.NotDone("the primary's current WAL segment is not archived");
 
     public required string User { get; init; }
     public required IReadOnlyList<string> Write { get; init; }
@@ -50,7 +50,7 @@ internal sealed record ArchiveCurrentWal : NodeStep
             Commands = [write.Shown, waiting.Shown, ArchiveBypass.Command],
             Preparatory = true,
             Idempotent = true,
-            Proof = "The closed segment has no .ready file any more, or the repository has the WAL for the target.",
+            Proof = "The closed segment no longer has a .ready file, or the repository has the WAL for the target.",
             Undo = "Nothing to undo: the message is in the WAL only.",
             TimeLimit = s_limit,
             User = postgres.User,
@@ -92,7 +92,7 @@ internal sealed record ArchiveCurrentWal : NodeStep
                     var reason = $"repository {request.Repository} has the WAL up to the target, "
                         + "and later WAL may stay in the old data only";
                     messages?.Report(new OperationMessage(
-                        IsWarning: true, $"{Node} fails to archive its WAL. The recovery continues: {reason}."));
+                        IsWarning: true, $"{Node} is failing to archive its WAL. The recovery continues: {reason}."));
                     _look = StepState.Done(reason);
                     return true;
                 }

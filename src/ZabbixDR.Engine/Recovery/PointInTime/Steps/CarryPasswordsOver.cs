@@ -52,8 +52,8 @@ internal sealed record CarryPasswordsOver : StandaloneServerStep
                 .RunAsync(Changed, cancellation).ConfigureAwait(false);
         }
 
-        Warn(difference.Missing, "created after the target, missing now. Create them again if a service needs them.");
-        Warn(difference.Returned, "dropped after the target, back now. Drop them again if nobody may use them.");
+        Warn(difference.Missing, "created after the target, and now missing. Re-create them if a service needs them.");
+        Warn(difference.Returned, "dropped after the target, and now back. Drop them again if they must not be used.");
         await Changed.RunAsync(AsOwner.Remove(File), cancellation).ConfigureAwait(false);
         var changed = string.Join(", ", difference.Changed);
         _done = StepState.Done(changed.Length == 0 ? "no password differs" : $"passwords restored for {changed}");

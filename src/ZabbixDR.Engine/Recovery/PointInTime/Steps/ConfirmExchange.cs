@@ -35,12 +35,12 @@ internal sealed record ConfirmExchange : ExaminingStep
         {
             Id = "confirm-exchange",
             Node = server.Node.Name,
-            What = "Ask whether the recovered data takes the place of the data in use",
-            Why = "Nothing was stopped yet. Inspect the recovered data first: it accepts read-only connections.",
+            What = "Ask whether to replace the data in use with the recovered data",
+            Why = "Nothing has been stopped yet. Inspect the recovered data first: it accepts read-only connections.",
             Commands = [Look(standalone, owner: "")],
             Asks = true,
             Idempotent = true,
-            Proof = "You have answered with yes. With -Confirm:$false, nobody is asked.",
+            Proof = "You answered Yes. With -Confirm:$false, there is no prompt.",
             Undo = "Nothing to undo: the step only asks.",
             TimeLimit = Patience,
             Server = standalone,
@@ -123,7 +123,7 @@ internal sealed record ConfirmExchange : ExaminingStep
     {
         var differences = data.Differences();
         var isBack = differences.Any(finding => finding.Id.EndsWith(".back", StringComparison.Ordinal));
-        var nothing = isBack ? [] : new[] { "no table, host or template was found that comes back" };
+        var nothing = isBack ? [] : new[] { "found no table, host or template that comes back" };
         var after = last is { } commit ? $"{commit.UtcDateTime:u}" : "the target";
         UserOption?[] options = [chosen.HoldAlerts ? null : s_hold, chosen.SuspendRetention ? null : s_suspend];
         return new UserQuestion(
@@ -140,7 +140,7 @@ internal sealed record ConfirmExchange : ExaminingStep
                 .. QuestionPart.Essentials(
                     $"{(chosen.KeepHistory ? "except history and trends, " : "")}all commits after {after}",
                     chosen.KeepHistory ? PointInTimeOutline.Keeps(Request) : "the old data, with its history",
-                    $"from your yes {PointInTimeOutline.Until(Request)}",
+                    $"from your confirmation {PointInTimeOutline.Until(Request)}",
                     PointInTimeOutline.Rollback(Deployment.Layout.Service)),
             ],
             Details = SafeText.Of($"To inspect the data, on {Node}:\n{Look(Server, owner)}"),

@@ -54,7 +54,7 @@ internal sealed record EmptyDataDirectory : NodeStep
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         await NodeFiles.StatAsync(Seen, Mark, cancellation, user: null).ConfigureAwait(false) is null
-            ? StepState.NotDone($"{Data} holds the data of a restore that did not end")
+            ? StepState.NotDone($"{Data} holds the data of an unfinished restore")
             : StepState.Done($"{Data} was emptied");
 
     public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)

@@ -17,10 +17,11 @@ internal sealed record EndRecovery : StandaloneServerStep
         Id = $"end-recovery-{server.Node.Name}",
         Node = server.Node.Name,
         What = "End the recovery at the target: the recovered data gets a new timeline",
-        Why = "The service may start only data that has left recovery at its target. Otherwise it could replay on.",
+        Why = "The service may start only data that has left recovery at its target. "
+            + "Otherwise it could replay more WAL.",
         Commands = [$"(psql) {Statement}"],
         Idempotent = true,
-        Proof = "PostgreSQL accepts connections, and is not in recovery any more.",
+        Proof = "PostgreSQL accepts connections, and is no longer in recovery.",
         Undo = "Nothing to undo: the recovered data is not in use yet.",
         TimeLimit = s_limit,
         Server = standalone,

@@ -32,7 +32,7 @@ internal abstract record ExaminingStep : StandaloneServerStep
     /// <summary>The lines that a question has if the run would stop the monitoring.</summary>
     protected IEnumerable<string> Advice(ExaminedData data) =>
         WouldStopMonitoring(data)
-            ? ["Install the version of Zabbix that fits before you say yes. Or say no, and use -LeaveZabbixStopped."]
+            ? ["Install the matching Zabbix version before you answer Yes. Or answer No, and use -LeaveZabbixStopped."]
             : [];
 
     /// <summary>Asks the user.</summary>

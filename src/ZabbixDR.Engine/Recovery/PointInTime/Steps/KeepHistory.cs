@@ -31,7 +31,8 @@ internal sealed record KeepHistory : NodeStep
             Id = "keep-history",
             Node = target.Node.Name,
             What = "Carry history and trends from the old data, and restart the active Zabbix server",
-            Why = "The recovery has undone them too. Zabbix runs meanwhile. Its restart lets triggers see the values.",
+            Why = "The recovery rolled them back too. Zabbix keeps running during the copy. "
+                + "The restart lets triggers see the values.",
             Commands =
             [
                 $"(PostgreSQL) open {target.AsidePath} read-only, without network and archiving",
@@ -54,7 +55,7 @@ internal sealed record KeepHistory : NodeStep
         [new ProgramNeeded(Node!, User, Psql.Program), new ProgramNeeded(Node!, User, "tar")];
 
     public override Task<StepState> LookAsync(CancellationToken cancellation) =>
-        Task.FromResult(_done ?? StepState.NotDone("not all values are carried yet"));
+        Task.FromResult(_done ?? StepState.NotDone("not all values have been copied yet"));
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {

@@ -31,7 +31,7 @@ internal sealed record PrepareRecoveredData : StandaloneServerStep
             What = "Prepare the recovered data for service"
                 + (request.HoldAlerts ? ", hold back its alerts" : "")
                 + (request.SuspendRetention ? ", suspend its retention jobs" : ""),
-            Why = "Zabbix and the extensions go on with what the data says, as soon as they start.",
+            Why = "As soon as they start, Zabbix and the extensions resume the work that is pending in the data.",
             Commands =
             [
                 "(psql) UPDATE ha_node: the servers have stopped",
@@ -40,7 +40,7 @@ internal sealed record PrepareRecoveredData : StandaloneServerStep
                 "(psql, to suspend retention) UPDATE config or settings, part_config, cron.job, bgw_job",
             ],
             Idempotent = true,
-            Proof = "PostgreSQL has accepted each statement that was asked for.",
+            Proof = "PostgreSQL has accepted each requested statement.",
             Undo = "Nothing to undo: the recovered data is not in use yet.",
             TimeLimit = TimeSpan.FromMinutes(15),
             Server = standalone,
@@ -137,12 +137,12 @@ internal sealed record PrepareRecoveredData : StandaloneServerStep
             }
         }
 
-        var periods = notes.Periods is { } kept ? $" It kept {string.Join(", ", kept)}." : "";
+        var periods = notes.Periods is { } kept ? $" Its storage periods were {string.Join(", ", kept)}." : "";
         return
         [
             Findings.Of(
                 "housekeeper.suspended",
-                $"Zabbix's housekeeper is off, and the database grows. Turn it on in the frontend.{periods}"),
+                $"Zabbix's housekeeper is disabled, so the database will grow. Enable it in the frontend.{periods}"),
             .. notes.Jobs.Select(job => Findings.Of(
                 "retention.suspended",
                 $"suspended: {job.Name}. To resume it, run in database {job.Owner!.Database}: {job.Resume}")),

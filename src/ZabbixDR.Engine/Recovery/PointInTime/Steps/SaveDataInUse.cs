@@ -19,7 +19,7 @@ internal sealed record SaveDataInUse : NodeStep
         Id = "save-data-in-use",
         Node = server.Node.Name,
         What = "Save the last ids, and the names of the tables, hosts and users",
-        Why = "The recovered data is compared with them, and must not give out these ids again.",
+        Why = "The recovered data is compared with them, and must not reuse these ids.",
         Commands =
         [
             $"(psql on {primary.Name}) read the catalog and Zabbix's tables",
@@ -27,7 +27,7 @@ internal sealed record SaveDataInUse : NodeStep
         ],
         Idempotent = true,
         Proof = $"{DataSurvey.FileOf(server.Run).Path} exists. It is written last.",
-        Undo = "The files may stay: only root can read them.",
+        Undo = "The files can be left in place: only root can read them.",
         TimeLimit = TimeSpan.FromMinutes(10),
         Primary = primary.Name,
         Settings = postgres,

@@ -34,7 +34,7 @@ internal sealed record VerifyNoStandby : NodeStep
         Id = "verify-no-standby",
         Node = server.Node.Name,
         What = "Verify that no standby is attached",
-        Why = "A standby cannot follow a server that went back in time, and the run cannot rebuild it.",
+        Why = "A standby cannot follow a server that was recovered to an earlier time, and the run cannot rebuild it.",
         Commands = ["(psql) read pg_stat_replication, pg_replication_slots and synchronous_standby_names"],
         Preparatory = true,
         Idempotent = true,

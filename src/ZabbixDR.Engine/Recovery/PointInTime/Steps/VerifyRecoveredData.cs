@@ -10,7 +10,7 @@ namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
 /// </summary>
 internal sealed record VerifyRecoveredData : NodeStep
 {
-    private StepState _look = StepState.NotDone("the data in service was not checked yet");
+    private StepState _look = StepState.NotDone("the data in production has not been checked yet");
 
     public required PostgresSettings Settings { get; init; }
     public required string Run { get; init; }
@@ -19,7 +19,7 @@ internal sealed record VerifyRecoveredData : NodeStep
     {
         Id = "verify-data",
         Node = server.Node.Name,
-        What = "Check that the tables, hosts and templates that were to come back are there",
+        What = "Check that the tables, hosts and templates that should have come back exist",
         Why = "A retention job may have deleted them again as soon as PostgreSQL started.",
         Commands = ["(psql) read the catalog and Zabbix's tables"],
         Idempotent = true,
@@ -37,7 +37,7 @@ internal sealed record VerifyRecoveredData : NodeStep
         var notes = await CutoverNotes.FileOf(Run).ReadAsync(Seen, cancellation).ConfigureAwait(false);
         if (notes is null or { Tables.Count: 0, Hosts.Count: 0, Templates.Count: 0 })
         {
-            _look = StepState.Done("no table, host or template was to come back");
+            _look = StepState.Done("no table, host or template was expected to come back");
             return;
         }
 

@@ -27,7 +27,7 @@ internal sealed record VerifyServersStopped : RunStep
             + "Otherwise it is prevented only while they are stopped.",
         Commands = ["(systemd) ActiveState of Patroni, and its fence", "(PostgreSQL) whether it answers"],
         Idempotent = true,
-        Proof = "Each Patroni is fenced and stopped, and nothing listens on PostgreSQL's socket there.",
+        Proof = "Each Patroni is stopped and blocked from starting, and nothing listens on PostgreSQL's socket there.",
         Undo = "Nothing to undo: the step only reads.",
         TimeLimit = TimeSpan.FromMinutes(1),
         Units = others.ToDictionary(other => other.Node.Name, other => other.Unit),
@@ -46,7 +46,7 @@ internal sealed record VerifyServersStopped : RunStep
         await RequireNoneHasLedAsync(missing, cancellation).ConfigureAwait(false);
         return StepState.Done(missing.Count == 0
             ? "all of them are stopped"
-            : $"{string.Join(", ", missing)}: no answer. The run stopped it before, and its fence outlasts a reboot.");
+            : $"{string.Join(", ", missing)}: no answer. The run stopped it earlier, and its block survives a reboot.");
     }
 
     public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
@@ -81,9 +81,9 @@ internal sealed record VerifyServersStopped : RunStep
     private static DrException ServerHasLed(string node, string evidence) => DrException.Of(
         DrErrorKind.Precondition,
         node,
-        "Checking that no other server has been the primary meanwhile",
+        "Checking that no other server has been the primary in the meantime",
         evidence,
-        "Somebody has started it, and it has the newest data now.")
+        "Somebody started it, and it has the newest data now.")
         .EndingRun();
 
     // Returns false if the host may be off. One that is only slow may run a server, so its failure stops the step.
@@ -105,7 +105,7 @@ internal sealed record VerifyServersStopped : RunStep
 
         var ((fence, report), server) = (await reading.ConfigureAwait(false), await asking.ConfigureAwait(false));
         var fenced = fence.Holds ? "in place" : "gone";
-        var seen = $"{unit} is {report.ActiveState}, its fence is {fenced}, PostgreSQL {server.Evidence}";
+        var seen = $"{unit} is {report.ActiveState}, its block is {fenced}, PostgreSQL {server.Evidence}";
         if (server.IsWritable)
         {
             throw ServerHasLed(name, seen);
@@ -120,7 +120,7 @@ internal sealed record VerifyServersStopped : RunStep
         node.Name,
         "Checking that the other servers are still stopped",
         seen,
-        $"Somebody has started it on the old data. Stop it (systemctl stop {unit}, and check that PostgreSQL ends). "
-            + $"Restore its fence ({UnitFence.PathFor(unit)}, AssertPathExists=! of its own path; "
+        $"Somebody started it on the old data. Stop it (systemctl stop {unit}, and check that PostgreSQL ends). "
+            + $"Block it again ({UnitFence.PathFor(unit)}, AssertPathExists=! of its own path; "
             + "systemctl daemon-reload). Then resume the run.");
 }

@@ -14,7 +14,7 @@ internal sealed record VerifyTargetReachable : RunStep
     {
         Id = "verify-target",
         What = $"Verify that {path.Set.Label} and the WAL of timeline {path.Timeline} reach {request.Target}",
-        Why = "Nothing is stopped yet. If archived WAL were missing, "
+        Why = "Nothing has been stopped yet. If archived WAL were missing, "
             + "the recovered server would not start, or data would be lost.",
         Commands = ["(pgBackRest) info, repo-ls of the archive, archive-get of its newest segments"],
         Preparatory = true,
@@ -43,5 +43,5 @@ internal sealed record VerifyTargetReachable : RunStep
         null,
         $"Finding a recovery path to {Request.Target} on timeline {Timeline}",
         $"the cluster is on timeline {path.Timeline} now: there was a failover or a recovery since the plan was made",
-        "Make a new plan. Nothing was changed.");
+        "Run the command again to make a new plan. Nothing was changed.");
 }

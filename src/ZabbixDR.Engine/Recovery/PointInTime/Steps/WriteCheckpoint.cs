@@ -20,7 +20,7 @@ internal sealed record WriteCheckpoint : NodeStep
     {
         Id = "checkpoint",
         Node = primary.Name,
-        What = "Write a checkpoint while the service still runs",
+        What = "Write a checkpoint while the service is still running",
         Why = "The primary then has little left to write when it stops, which shortens the outage.",
         Commands = [$"(psql) {Statement}"],
         Preparatory = true,
@@ -36,6 +36,6 @@ internal sealed record WriteCheckpoint : NodeStep
     {
         var psql = Psql.OnCluster(Deployment.Topology.Postgres!, Statement) with { TimeLimit = s_limit };
         var (_, failure) = await DrException.TryAsync(() => psql.RunAsync(Changed, cancellation)).ConfigureAwait(false);
-        _look = StepState.Done(failure is null ? "it is written" : $"left out: {failure.Finding}");
+        _look = StepState.Done(failure is null ? "it is written" : $"skipped: {failure.Finding}");
     }
 }
