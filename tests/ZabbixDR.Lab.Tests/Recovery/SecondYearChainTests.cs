@@ -33,7 +33,7 @@ public sealed class SecondYearChainTests(LabFixture fixture) : RecoveryChain(fix
     private async Task<string> CorrectOldFilesAsync(string rebuild)
     {
         FollowAdvice(rebuild, "repository 1 is posix");
-        Refuse(rebuild, "StepFailed", "the role replicator has another password");
+        Refuse(rebuild, "StepFailed", "the role replicator has a different password");
         foreach (var server in Lab.Plan.WithRole(LabPlan.PostgresRole))
         {
             await Lab.ExecCheckedAsync(server.Name, "sed", "-i", "s/: new}/: newest}/", Lab.HostPaths.PatroniFile);

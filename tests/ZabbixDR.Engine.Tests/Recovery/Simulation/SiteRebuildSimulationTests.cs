@@ -27,7 +27,7 @@ public sealed class SiteRebuildSimulationTests : PlanSimulation
         Assert.Equal(
             [
                 "kernel settings not in effect (net.ipv4.ip_nonlocal_bind is 0 instead of 1)",
-                "haproxy.service does not run (cannot bind socket)",
+                "haproxy.service is not running (cannot bind socket)",
             ],
             run!.Steps.Where(step => step.Status == DrStepStatus.Incomplete).Select(step => step.Detail));
         Assert.Equal(run.Steps.Count - 2, run.Done);

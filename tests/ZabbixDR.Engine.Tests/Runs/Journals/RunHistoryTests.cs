@@ -51,7 +51,8 @@ public sealed class RunHistoryTests
 
         history.Add(planned with { Event = JournalEvent.Closed, Outcome = DrRunStatus.Succeeded });
 
-        Assert.Equal(["Bring c back.", "a, b: restart etcd.service, to use the files."], history.Describe().ToDo);
+        Assert.Equal(
+            ["Bring c back.", "a, b: restart etcd.service for the files to take effect."], history.Describe().ToDo);
     }
 
     private static PutFilesInPlace Restore(string node) => new()

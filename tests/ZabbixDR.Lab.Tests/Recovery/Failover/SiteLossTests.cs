@@ -281,7 +281,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
             "Get-DrRun | Where-Object Status -in Failed, Unfinished | Resume-DrRun -Confirm:$false");
         if (resumed is not { Terminated: null, Errors: [] })
         {
-            Assert.Matches($"{Leads}|is (powered )?on again", resumed.SingleError.Exception.Message);
+            Assert.Matches($"{Leads}|is (powered on|running) again", resumed.SingleError.Exception.Message);
             fixture.Session.Run("Get-DrLock | Remove-DrLock -Reason 'site B is back' -Confirm:$false").Require();
         }
 

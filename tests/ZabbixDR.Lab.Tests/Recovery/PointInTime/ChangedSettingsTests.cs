@@ -20,7 +20,7 @@ public sealed class ChangedSettingsTests(LabFixture fixture) : PointInTimeGround
                 $"param($t) Restore-PgPointInTime -TargetTime $t -Node {Leader} -Confirm:$false", target);
 
             var message = stopped.SingleError.Exception.Message;
-            Assert.Matches("the role replicator of Patroni .* may not log in", message);
+            Assert.Matches("the role replicator of Patroni .* is not allowed to log in", message);
             Assert.True(Assert.Single(Fixture.Session.Run("Get-DrRun").Require().As<DrRun>()).CanUndo);
             var psql = Regex.Match(message, @"sudo -u .*?read_only=off\S*").Value;
             await Lab.ExecCheckedAsync(Leader, "sh", "-c", $"{psql} -c 'ALTER ROLE replicator LOGIN'");

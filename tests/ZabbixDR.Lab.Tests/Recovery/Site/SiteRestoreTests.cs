@@ -120,7 +120,7 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
         Assert.Collection(
             run.Steps.Where(step => step.Status == DrStepStatus.Incomplete),
             step => Assert.StartsWith("firewall not in effect (rolled back", step.Detail, StringComparison.Ordinal),
-            step => Assert.Equal("vip.service does not run (etcd has no address)", step.Detail));
+            step => Assert.Equal("vip.service is not running (etcd has no address)", step.Detail));
         Assert.Equal("disabled", (await ShellAsync("etcd-1", "systemctl is-enabled nftables || :")).Trim());
     }
 

@@ -25,7 +25,9 @@ internal static class AddressRules
         if (MovesOf(hosts).FirstOrDefault(move => move.ChangesFamily()) is { } other)
         {
             throw NewAddressUnusable(
-                other, "each service writes IPv4 and IPv6 in another way", "Give it an address of the old family.");
+                other,
+                "each service has its own notation for IPv4 and IPv6",
+                "Give it an address of the same IP version as before.");
         }
 
         List<string> certificates =
@@ -125,8 +127,10 @@ internal static class AddressRules
             "Nothing was changed.",
             certificates.Count == 0 ? null : "Put a new certificate and its key at these paths on each new host, as "
                 + "root. The rebuild gives them the owners and modes of the old ones.",
-            rules.Count == 0 ? null : "-AdmitNewAddress adds a copy of each such rule for the new address alone.",
-            others.Length == 0 ? null : $"These files name an old address or network too, and stay so: {others}.",
+            rules.Count == 0 ? null : "-AdmitNewAddress adds a copy of each such rule for the new address only.",
+            others.Length == 0
+                ? null
+                : $"These files also name an old address or network, and are not changed: {others}.",
         ];
         var found = SafeText.Of(string.Join("; ", certificates.Concat(rules)));
         return DrException.Of(
@@ -138,6 +142,7 @@ internal static class AddressRules
         DrErrorKind.Precondition,
         null,
         Tried,
-        $"{host} may still run: {seen}",
-        "Nothing was changed. Switch the old host off for good. If that is another machine, block this connection.");
+        $"{host} may still be running: {seen}",
+        "Nothing was changed. Power off the old host permanently. "
+            + "If that is a different machine, block this connection.");
 }

@@ -44,7 +44,7 @@ internal sealed class NewCertificates(
     {
         null => "",
         var own when moves.All(move => Names(own, move.New)) =>
-            ", which is missing or is not that of the new certificate",
+            ", which is missing or does not match the new certificate",
         _ => "; the certificate on the new host does not name it either",
     };
 

@@ -106,7 +106,7 @@ internal sealed record ReplaceAddresses : NodeStep
         Commands = [],
         Destructive = true,
         Idempotent = true,
-        Proof = "The mark that is written last exists.",
+        Proof = "The marker file exists. It is written last.",
         Undo = $"Put the old files back from the folders .zabbixdr-{run}-{id}-*/old, beside or above them.",
         TimeLimit = TimeSpan.FromMinutes(10),
         Run = run,

@@ -42,10 +42,10 @@ internal sealed record ApplySystemSettings : NodeStep
             Node = node.Name,
             What = $"Apply the restored {string.Join(", ", settings.Select(setting => setting.Name).Distinct())}",
             Why = "Services may need them before the next boot. The host rolls a firewall or network setting back "
-                + "after 60 s, unless this machine has logged in anew.",
+                + "after 60 s, unless this machine can log in again.",
             Commands = [.. settings.Select(setting => setting.Command)],
             Idempotent = true,
-            Proof = "The mark exists that is written once all of them are in effect.",
+            Proof = "The marker file exists. It is written once all of them are in effect.",
             Undo = "Put the old files back, and reboot.",
             TimeLimit = TimeSpan.FromMinutes(10),
             Run = run,
@@ -134,7 +134,7 @@ internal sealed record ApplySystemSettings : NodeStep
 
         if (await RunScriptAsync(Keep, [], cancellation).ConfigureAwait(false) is not null)
         {
-            return "rolled back, because this machine could not log in any more. Correct the restored files before "
+            return "rolled back, because this machine could no longer log in. Correct the restored files before "
                 + "the next boot";
         }
 

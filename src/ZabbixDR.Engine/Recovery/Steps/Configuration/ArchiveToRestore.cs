@@ -72,7 +72,7 @@ internal sealed record ArchiveToRestore(string Path, string Sha256)
         DrErrorKind.InvalidInput,
         null,
         $"Finding the node of {Path}",
-        $"it has no manifest, and its files may be those of {string.Join(" or ", nodes)}",
+        $"it has no manifest, and its files may belong to {string.Join(" or ", nodes)}",
         "Nothing was changed. Name one node with -Node.");
 
     private static Task<(ArchiveReader Reader, string Sha256)> OpenAsync(

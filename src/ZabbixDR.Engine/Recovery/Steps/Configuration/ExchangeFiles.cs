@@ -121,11 +121,11 @@ internal abstract record ExchangeFiles : NodeStep
 
     /// <summary>The task for the services that still use the other files.</summary>
     protected IEnumerable<(string?, string)> ToRestart(IReadOnlyList<string> units) =>
-        units.Count == 0 ? [] : [(Node, $"restart {string.Join(", ", units)}, to use the files.")];
+        units.Count == 0 ? [] : [(Node, $"restart {string.Join(", ", units)} for the files to take effect.")];
 
     /// <summary>The tasks that put the system's settings among the files into effect.</summary>
     protected IEnumerable<(string?, string)> ToApply() => SystemSetting.Of(Folders.SelectMany(folder => folder.Paths))
-        .Select(setting => (Node, $"to put the {setting.Name} into effect, run: {setting.Command}"));
+        .Select(setting => (Node, $"to apply the {setting.Name}, run: {setting.Command}"));
 
     internal static bool ChangesUnits(IEnumerable<string> paths) =>
         paths.Any(path => path.Contains(Units, StringComparison.Ordinal));

@@ -17,7 +17,7 @@ internal sealed record GuardKeptBackups : NodeStep
 {
     /// <summary>The advice after files from before the settings that keep backups were restored.</summary>
     public const string Renewal =
-        "When the cluster runs, run Install-PgBackRestConfiguration -Merge, Install-DrSchedule and "
+        "Once the cluster is up, run Install-PgBackRestConfiguration -Merge, Install-DrSchedule and "
         + "Backup-DrConfiguration.";
 
     /// <summary>The numbers of the repositories.</summary>
@@ -40,7 +40,7 @@ internal sealed record GuardKeptBackups : NodeStep
             Id = $"guard-kept-{node.Name}",
             Node = node.Name,
             What = "Make sure that pgBackRest removes no kept backup",
-            Why = "pgBackRest ignores the marks of kept sets, and the restored file may be older than they are.",
+            Why = "pgBackRest ignores the marks on kept backup sets, and the restored file may predate them.",
             Commands =
             [
                 .. repositories.SelectMany(one => RetentionEdits.OptionsOf(one.Number))
@@ -63,15 +63,15 @@ internal sealed record GuardKeptBackups : NodeStep
 
     public override IEnumerable<(string? Node, string Text)> ToDo() =>
     [
-        (Node, "The restored pgbackrest.conf would have removed the kept backups, so it lets no set expire now. "
+        (Node, "The restored pgbackrest.conf would have removed the kept backups, so expiry is now disabled in it. "
             + (IsUnstated ? "Add keep: true to pgbackrest.retention in the topology file, and connect again. " : "")
-            + $"The restored jobs may be as old. {Renewal}"),
+            + $"The restored jobs may be just as outdated. {Renewal}"),
     ];
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         await FindEditsAsync(cancellation).ConfigureAwait(false) is [var (path, _), ..]
             ? StepState.NotDone($"the retention in {path} removes sets")
-            : StepState.Done("pgBackRest removes no set by itself");
+            : StepState.Done("pgBackRest does not expire any set automatically");
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {

@@ -184,7 +184,8 @@ internal sealed record NodeToRestore(
         node.Name,
         $"Looking for {path} in {archive}",
         "the archive does not have it",
-        "Nothing was changed. Compare-DrConfiguration lists what can be restored: what is Changed or Removed.");
+        "Nothing was changed. Compare-DrConfiguration lists what can be restored: "
+            + "the paths shown as Changed or Removed.");
 
     /// <summary>The error for a path that the archive has, but that no restore changes.</summary>
     /// <error>The path is not among those that the module backs up and restores.</error>
@@ -208,6 +209,6 @@ internal sealed record NodeToRestore(
             "Checking the owners of the files",
             $"these do not exist there: {string.Join(", ", missing)}",
             "Nothing was changed. Install the packages that create them, or create them with groupadd and useradd. The "
-                + "numbers are those of the old host, and need not be the same.");
+                + "numeric IDs are those of the old host, and do not have to match.");
     }
 }

@@ -46,8 +46,8 @@ internal sealed record PrepareFiles : NodeStep
     {
         Id = $"prepare-{node.Node.Name}",
         Node = node.Node.Name,
-        What = $"Write {node.Paths.Count} files and folders from the archive beside their places",
-        Why = "A full disk or a missing permission shows before anything in use is changed.",
+        What = $"Write {node.Paths.Count} files and folders from the archive next to their destinations",
+        Why = "A full disk or a missing permission is detected before anything in use is changed.",
         Commands =
         [
             .. node.FoldersToMake.Select(folder => SafeText.Of(
@@ -56,7 +56,7 @@ internal sealed record PrepareFiles : NodeStep
         ],
         Preparatory = true,
         Idempotent = true,
-        Proof = $"{node.Node.Name} has the mark that is written last.",
+        Proof = $"{node.Node.Name} has the marker file, which is written last.",
         Undo = "Not needed: no program reads these folders. Undo-DrRun removes the files.",
         TimeLimit = TimeSpan.FromMinutes(5) + TimeSpan.FromSeconds(node.Size >> 20) + node.TimeForMany,
         Run = run,
@@ -146,7 +146,7 @@ internal sealed record PrepareFiles : NodeStep
             stream.Position = 0;
             command = Receive(folder, run, stream, "--no-same-owner") with { TimeLimit = rules.TimeLimit };
             await node.RunAsync(command, cancellation).ConfigureAwait(false);
-            var text = $"The files in {folder.Folder} on {node.Name} get the owner of that folder: root writes nothing "
+            var text = $"The files in {folder.Folder} on {node.Name} get the owner of that folder: root does not write "
                 + "there. Compare-DrConfiguration shows their old owners.";
             messages?.Report(new OperationMessage(IsWarning: true, text));
         }
@@ -172,13 +172,13 @@ internal sealed record PrepareFiles : NodeStep
         "it is not the file for which the run was planned",
         "Put that file there, on the management host. The plan shows its SHA-256.");
 
-    /// <error>A folder belongs to another account than its files, so root does not write there.</error>
+    /// <error>A folder has a different owner than its files, so root does not write there.</error>
     private static DrException ConfigurationOwnerRefused(
         string node, string folder, DrException failure) => DrException.Of(
         DrErrorKind.Permission,
         node,
         $"Writing files for {folder}",
-        $"the folder belongs to another account than the files, and root writes nothing there ({failure.Finding})",
-        $"Give the folder to root while you restore (chown root {folder}), or leave these files out with -Path.",
+        $"the folder has a different owner than the files, so root does not write there ({failure.Finding})",
+        $"Make root the owner of the folder while you restore (chown root {folder}), or skip these files with -Path.",
         failure);
 }

@@ -23,7 +23,7 @@ internal sealed record PutFilesInPlace : ExchangeFiles
         Id = $"restore-{node.Node.Name}",
         Node = node.Node.Name,
         What = $"Put {node.Paths.Count} files and folders in place, and keep the old ones",
-        Why = "Each file is swapped with one rename: a program reads the old one or the new one, never a part.",
+        Why = "Each file is swapped with one rename: a program reads the old one or the new one, never a partial file.",
         Commands =
         [
             .. node.StoredFolders.SelectMany(folder => folder.Paths).Order(StringComparer.Ordinal)
@@ -35,7 +35,7 @@ internal sealed record PutFilesInPlace : ExchangeFiles
         ],
         Destructive = true,
         Idempotent = true,
-        Proof = "No prepared file is left, and the mark that is written last exists.",
+        Proof = "No prepared file is left, and the marker file, which is written last, exists.",
         Undo = $"Undo-DrRun puts the old files back. They are in {Places(node.Folders, run, "old")}.",
         TimeLimit = Limit + node.TimeForMany,
         Run = run,

@@ -38,10 +38,10 @@ internal static class RestorablePaths
         {
             // A rebuilt host has other disks, and does not start with the old list of them.
             Disks => "it lists the disks of the old host",
-            _ when excluded.Include(path) => "configuration.exclude has it",
+            _ when excluded.Include(path) => "it matches configuration.exclude",
             _ when layout.ContainsKey(path) => null,
             _ when shared.Include(path) && !fresh.Include(path) =>
-                "several accounts may write in its folder, and root changes nothing there",
+                "several accounts can write to its folder, so root does not change files there",
             _ when covered.Include(path) => null,
             _ => "Backup-DrConfiguration does not read this path: a link pointed there, "
                 + "or somebody changed the archive",

@@ -17,7 +17,7 @@ internal sealed record AddLearner : RunStep
         Why = "A learner has no vote. If it does not start, the quorum is not at risk.",
         Commands = [$"(etcd) member add --learner {UrlOf(member)}"],
         Idempotent = true,
-        Proof = "The list of members has its peer URL.",
+        Proof = "The member list contains its peer URL.",
         Undo = $"Remove-EtcdMember {member.Node.Name}",
         TimeLimit = TimeSpan.FromMinutes(2),
         Voters = [.. voters],

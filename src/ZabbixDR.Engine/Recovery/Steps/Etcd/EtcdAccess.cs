@@ -40,7 +40,7 @@ internal static class EtcdAccess
         DrErrorKind.Authentication,
         member.Name,
         "Checking whether etcd works",
-        $"it answers and refuses our login, so it may work: {member.Reason ?? "no reason was given"}",
+        $"it responds but rejects the login, so it may be healthy: {member.Reason ?? "no reason was given"}",
         "Correct the login first: etcd.user, etcd.password or the certificate in the topology file. "
             + "Do not repair or restore etcd because of this. Nothing was changed.");
 
@@ -48,8 +48,8 @@ internal static class EtcdAccess
     private static DrException EtcdRefusesUs(EtcdEndpoint member) => DrException.Of(
         DrErrorKind.Authentication,
         member.Name,
-        "Checking that etcd will accept our login after the restore",
-        member.Reason ?? "it refuses our login",
+        "Checking that etcd will accept the login after the restore",
+        member.Reason ?? "it rejects the login",
         "Correct the login first. Nothing was changed. "
-            + "If the snapshot itself corrects it, for example with an older password, give -Force.");
+            + "If the snapshot itself corrects it, for example with an older password, use -Force.");
 }

@@ -31,8 +31,8 @@ internal static class EtcdFreshErrors
         DrErrorKind.Precondition,
         null,
         Looking,
-        $"no member answers, and there is no snapshot. Whether there were keys outside {folder} is not known",
-        "Name a snapshot with -Path (Get-EtcdSnapshot). It also has the users, roles and passwords. "
+        $"no member answers, and there is no snapshot, so it is unknown whether there were keys outside {folder}",
+        "Specify a snapshot with -Path (Get-EtcdSnapshot). It also has the users, roles and passwords. "
             + "With -Force the new cluster gets only the users that the topology and Patroni name.");
 
     /// <error>-Fresh needs a snapshot with etcd's users and passwords.</error>
@@ -65,8 +65,8 @@ internal static class EtcdFreshErrors
         DrErrorKind.Precondition,
         null,
         Planning,
-        $"without a snapshot its users are created again. One of them must be root, and the topology logs in as {user}",
-        "Name a snapshot with -Path; or set root and its password in etcd.user and etcd.password for this run.");
+        $"without a snapshot its users are re-created. One of them must be root, and the topology logs in as {user}",
+        "Specify a snapshot with -Path; or set root and its password in etcd.user and etcd.password for this run.");
 
     /// <error>Patroni's dynamic configuration is neither in etcd, on the node nor in a snapshot.</error>
     public static DrException PatroniConfigurationUnknown(string folder) => DrException.Of(
@@ -75,7 +75,7 @@ internal static class EtcdFreshErrors
         "Looking for Patroni's dynamic configuration",
         $"it is neither in etcd ({folder}/config), "
             + "nor in patroni.dynamic.json on the future primary, nor in a snapshot",
-        "Name a snapshot that has it with -Path.");
+        "Specify a snapshot that has it with -Path.");
 
     /// <error>Patroni's dynamic configuration changed after the plan was made.</error>
     public static DrException PatroniConfigurationChanged(ConfigurationToKeep? found) => DrException.Of(
@@ -93,7 +93,7 @@ internal static class EtcdFreshErrors
         "there is none",
         "Add it, and continue with Resume-DrRun.");
 
-    /// <error>The fresh etcd cluster has other users or roles than planned.</error>
+    /// <error>The fresh etcd cluster has different users or roles than planned.</error>
     public static DrException EtcdGrantsDiffer(string member, string found, string wanted) => DrException.Of(
         DrErrorKind.InvalidData,
         member,
@@ -102,13 +102,13 @@ internal static class EtcdFreshErrors
         "Somebody may have changed them: see etcdctl user list and role list. "
             + "Patroni is still frozen. Correct them, and continue with Resume-DrRun.");
 
-    /// <error>Patroni's dynamic configuration differs from that before the run.</error>
+    /// <error>Patroni's dynamic configuration differs from its value before the run.</error>
     public static DrException PatroniConfigurationDiffers(string key, string found) => DrException.Of(
         DrErrorKind.InvalidData,
         null,
         $"Comparing {key} with its value from before the run",
         found,
-        "Patroni runs, and PostgreSQL takes writes. "
+        "Patroni is running, and PostgreSQL accepts writes. "
             + $"If somebody has changed the configuration on purpose, "
             + $"abandon the run with {RunCommands.Abandon(null)}. "
             + "Otherwise correct it with patronictl edit-config, and continue with Resume-DrRun.");

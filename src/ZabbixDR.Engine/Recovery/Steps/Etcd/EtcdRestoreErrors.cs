@@ -14,10 +14,10 @@ internal static class EtcdRestoreErrors
         $"Checking the snapshot {check.Path}",
         $"it is {check.Status}: {check.Reason}",
         check.Status == EtcdSnapshotStatus.ChecksumMissing
-            ? "Take another snapshot file: Get-EtcdSnapshot -Verify. If there is none, -Force restores this one."
+            ? "Choose another snapshot file: Get-EtcdSnapshot -Verify. If there is none, -Force restores this one."
             : "Get-EtcdSnapshot -Verify shows which snapshots are valid.");
 
-    /// <error>A member's initial-cluster names other members than the topology.</error>
+    /// <error>A member's initial-cluster lists different members than the topology.</error>
     public static DrException EtcdMembersDiffer(MemberToRestore member, string names) => DrException.Of(
         DrErrorKind.Precondition,
         member.Node.Name,
@@ -46,9 +46,9 @@ internal static class EtcdRestoreErrors
     public static DrException WatchdogArmed(INode node, string device) => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,
-        "Checking that Patroni may be frozen",
+        "Checking that Patroni can be frozen safely",
         $"it holds {device}. A frozen Patroni does not feed the watchdog, which would then reset the node",
-        "For the time of the restore, set watchdog.mode to off in Patroni's configuration and reload it.");
+        "For the duration of the restore, set watchdog.mode to off in Patroni's configuration and reload it.");
 
     /// <error>An etcd member has too little disk space for the recovery.</error>
     public static DrException EtcdRoomMissing(string node, string directory, long needed, long free, string purpose) =>
@@ -57,7 +57,7 @@ internal static class EtcdRestoreErrors
             node,
             $"Checking the free space in {directory}",
             $"{ByteSize.ToText(free)} are free, and {ByteSize.ToText(needed)} are needed for {purpose}",
-            "Free some space. Nothing was changed.");
+            "Free up disk space. Nothing was changed.");
 
     /// <error>No server accepts writes, and one that may be the primary is still starting.</error>
     public static DrException ServerStarting(PatroniToReplace server) => DrException.Of(
@@ -75,7 +75,8 @@ internal static class EtcdRestoreErrors
         null,
         "Choosing the primary",
         "no PostgreSQL answers, and the control file of no server can be read",
-        "Check that the servers' disks are mounted. If their data is lost too, Get-DrScenario names the recovery.");
+        "Check that the servers' disks are mounted. "
+            + "If their data is lost too, Get-DrScenario shows which recovery to use.");
 
     /// <summary>The error if another server has become the primary since the plan was made.</summary>
     /// <param name="first">The primary of the plan.</param>
@@ -85,7 +86,7 @@ internal static class EtcdRestoreErrors
     public static DrException PrimaryMoved(string first, string found, string? advice = null) => DrException.Of(
         DrErrorKind.Precondition,
         first,
-        "Checking that the primary is still the one of the plan",
+        "Checking that the primary is still the one in the plan",
         $"{found}; the plan makes {first} the leader",
         advice ?? "Roll the run back, and start again. "
             + "The undo makes the server that takes writes now the leader, or else the one with the newest data. "

@@ -42,7 +42,7 @@ internal sealed record JoinMember : NodeStep, ILiftsFence
     public static JoinMember Found(MemberToRejoin member, string cluster) => Plan(member, cluster, "new") with
     {
         What = $"Start {member.Unit} without data, as a member of a new cluster",
-        Why = "Nothing of the old cluster is left. The new one begins once most of its members run.",
+        Why = "Nothing of the old cluster is left. The new one forms once a majority of its members are running.",
     };
 
     private static JoinMember Plan(MemberToRejoin member, string cluster, string state) => new()

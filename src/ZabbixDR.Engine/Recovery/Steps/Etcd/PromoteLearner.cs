@@ -20,7 +20,7 @@ internal sealed record PromoteLearner : RunStep
     {
         Id = $"promote-{member.Node.Name}",
         What = $"Wait until {member.Config.Name} has caught up, and promote it to a voter",
-        Why = "Members come back one at a time: the next one is added once this one is healthy.",
+        Why = "Members rejoin one at a time: the next one is added once this one is healthy.",
         Commands = [$"(etcd) member promote {member.Config.Name}"],
         Idempotent = true,
         Proof = "It is a voter, and answers a linearizable read.",

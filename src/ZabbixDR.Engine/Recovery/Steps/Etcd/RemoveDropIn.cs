@@ -32,7 +32,7 @@ internal sealed record RemoveDropIn : NodeStep
     public static DrPlanStep Tidy(MemberToRejoin member) => Plan(member, restart: false, TimeSpan.FromMinutes(1)) with
     {
         Id = $"clean-up-{member.Node.Name}",
-        What = "Delete the settings of the first start",
+        What = "Delete the temporary settings for the first start",
         Why = "etcd ignores the initial cluster once it has data. Its own configuration was not changed.",
         Proof = "The files are gone, and systemd has reloaded its units since.",
         Undo = "Nothing to undo.",

@@ -17,10 +17,10 @@ internal sealed record RemoveLostMember : RunStep
     {
         Id = $"remove-{member.Node}",
         What = $"Remove the lost {QuorumRules.Show(member)} ({member.Id}) from etcd",
-        Why = "Its data is gone, so it must not vote again. The new member has the same URL, and another id.",
+        Why = "Its data is gone, so it must not vote again. The new member has the same URL, but a different id.",
         Commands = [$"(etcd) member remove {member.Id}"],
         Idempotent = true,
-        Proof = "The list of members does not have its id.",
+        Proof = "The member list does not contain its id.",
         Undo = "Not possible: the new host joins as a new member.",
         TimeLimit = TimeSpan.FromMinutes(2),
         Voters = [.. voters],
@@ -35,7 +35,7 @@ internal sealed record RemoveLostMember : RunStep
             etcd => etcd.MembersAsync(linearizable: true, cancellation), cancellation).ConfigureAwait(false);
         return members.Any(member => member.ID == Id64)
             ? StepState.NotDone("it is a member")
-            : StepState.Done("it is not a member any more");
+            : StepState.Done("it is no longer a member");
     }
 
     public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)

@@ -52,7 +52,8 @@ internal sealed record SwapMember : NodeStep
             Id = $"swap-{member.Node.Name}",
             Node = member.Node.Name,
             What = $"Keep the old data as {aside}, and put the restored data in place",
-            Why = "Nothing is deleted. Both renames stay within one directory and need no space and no time.",
+            Why = "Nothing is deleted. Both renames stay within one directory, "
+                + "so they are instant and need no disk space.",
             Commands =
             [
                 StopUnit.Command(member.Unit).ToString(),

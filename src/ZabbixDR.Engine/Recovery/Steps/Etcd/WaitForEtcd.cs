@@ -112,7 +112,7 @@ internal sealed record WaitForEtcd : RunStep
             .ConfigureAwait(false);
         return found switch
         {
-            null => "; the users could not be compared: the topology's login may not list them",
+            null => "; the users could not be compared: the topology's login is not allowed to list them",
             var (enabled, names) when Describe(enabled, names) == Users => $"; users {Users}",
             var (enabled, names) => throw EtcdUsersDiffer(Describe(enabled, names)),
         };
@@ -121,7 +121,7 @@ internal sealed record WaitForEtcd : RunStep
     private static string Describe(bool authEnabled, IEnumerable<string> users) =>
         $"{string.Join(", ", users.DefaultIfEmpty("none"))} (authentication {(authEnabled ? "on" : "off")})";
 
-    /// <error>The restored etcd has other users than the snapshot.</error>
+    /// <error>The restored etcd has different users than the snapshot.</error>
     private DrException EtcdUsersDiffer(string found) => DrException.Of(
         DrErrorKind.InvalidData,
         Members[0],

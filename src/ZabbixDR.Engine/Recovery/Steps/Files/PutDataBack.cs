@@ -35,7 +35,8 @@ internal sealed record PutDataBack : NodeStep
             Id = $"put-back-{node.Name}",
             Node = node.Name,
             What = $"Keep the restored data as {kept}, and put the old data back in place",
-            Why = "Nothing is deleted. Both renames stay within one directory and need no space and no time.",
+            Why = "Nothing is deleted. Both renames stay within one directory, "
+                + "so they are instant and need no disk space.",
             Commands = [StopUnit.Command(unit).ToString(), $"mv {path} {kept}", $"mv {aside} {path}"],
             Destructive = true,
             Idempotent = true,

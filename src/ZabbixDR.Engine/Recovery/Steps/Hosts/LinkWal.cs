@@ -32,7 +32,7 @@ internal sealed record LinkWal : NodeStep
                 Id = $"link-wal-{server.Node.Name}",
                 Node = server.Node.Name,
                 What = SafeText.Of($"Move pg_wal to {target}, as on the old host"),
-                Why = "The volume of the data may have no space for the WAL.",
+                Why = "The data volume may not have enough space for the WAL.",
                 Commands = [SafeText.Of($"(with PostgreSQL stopped) cp -a pg_wal/* {target}; ln -s {target} pg_wal")],
                 Idempotent = true,
                 Proof = "pg_wal is a link.",

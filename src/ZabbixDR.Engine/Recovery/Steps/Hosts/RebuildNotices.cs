@@ -19,7 +19,7 @@ public static class RebuildNotices
         .. from fact in plan.Observed
            where fact.Name.EndsWith(Ending, StringComparison.Ordinal)
            group fact.Name[..^Ending.Length] by fact.Value into same
-           select $"The old {string.Join(", ", same)} had what the rebuild does not bring back: {same.Key}.",
+           select $"The old {string.Join(", ", same)} had items that the rebuild does not restore: {same.Key}.",
         .. from fact in plan.Observed
            where fact.Name == AddressRules.Unchanged
            select $"These files name an old address or network, which the rebuild does not change: {fact.Value}.",
@@ -28,12 +28,12 @@ public static class RebuildNotices
            select $"The archive or the topology file is out of date: {fact.Value}. Correct that after this run.",
         .. from fact in plan.Observed
            where fact.Name == Survivor
-           select $"A host that has survived keeps its own files. These differ from the archive: {fact.Value}. "
+           select $"A surviving host keeps its own files. These differ from the archive: {fact.Value}. "
                + "Restore-DrConfiguration restores them.",
         .. from fact in plan.Observed
            where fact.Name == Unlisted
-           select $"The archive has the server {fact.Value}, and the topology file does not. Unless it was retired, "
-               + "add it first: if it has survived, its data is newer than the backups.",
+           select $"The archive has the server {fact.Value}, but the topology file does not. Unless it was "
+               + "decommissioned, add it first: if it has survived, its data is newer than the backups.",
     ];
 
     /// <summary>What is left to do after a rebuild at new addresses; empty after any other run.</summary>

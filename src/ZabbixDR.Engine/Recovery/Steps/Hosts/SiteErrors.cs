@@ -29,7 +29,7 @@ internal static class SiteErrors
         null,
         Tried,
         $"everything on {string.Join(", ", nodes.Select(node => node.Name))} works",
-        "There is nothing to rebuild. To rebuild a node all the same, stop its services first.");
+        "There is nothing to rebuild. To rebuild a node anyway, stop its services first.");
 
     /// <summary>The error for several hosts that do not answer, or that are not those of the topology.</summary>
     /// <error>A new host cannot be used yet: it does not answer, or lacks packages.</error>
@@ -63,7 +63,7 @@ internal static class SiteErrors
         Tried,
         string.Join("; ", hosts.Select(Lacks)),
         "Nothing was changed. Install the packages that create them, or create them with groupadd and useradd. The "
-            + $"numbers are those of the old host, and need not be the same.{optional}");
+            + $"numeric IDs are those of the old host, and do not have to match.{optional}");
 
     private static string Lacks(NewHost host) => $"{host.Node.Name} lacks {string.Join(", ", host.Missing)}";
 

@@ -26,8 +26,8 @@ internal sealed record TrustNewHostKeys : RunStep
         return names is [] || !topology.Nodes.Any(node => RepositoryHost.IsHost(topology, node)) ? null : new()
         {
             Id = "trust-host-keys",
-            What = $"Let pgBackRest's SSH logins know the new host keys of {string.Join(", ", names)}",
-            Why = "Otherwise ssh refuses the new hosts, and neither a backup nor archiving works.",
+            What = $"Make pgBackRest's SSH trust the new host keys of {string.Join(", ", names)}",
+            Why = "Otherwise ssh rejects the new hosts, and backups and archiving fail.",
             Commands = ["(as pgBackRest's user, where it uses SSH) ssh-keygen -R HOST; add the keys to known_hosts"],
             Idempotent = true,
             Proof = "known_hosts of pgBackRest's user has a key of each new host that it logs in to.",

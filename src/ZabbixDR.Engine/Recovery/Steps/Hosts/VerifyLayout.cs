@@ -19,7 +19,8 @@ internal sealed record VerifyLayout : NodeStep
         Id = $"verify-layout-{node.Name}",
         Node = node.Name,
         What = "Compare the links and folders with those of the old host",
-        Why = "A mount can hide a restored folder, and a restore of the data can turn a link such as pg_wal into one.",
+        Why = "A mount can hide a restored folder, "
+            + "and a restore of the data can turn a link such as pg_wal into a folder.",
         Commands = [SafeText.Of($"(stat) {NameList.Of(layout.Select(entry => entry.Path), 5)}")],
         Idempotent = true,
         Proof = "Each link has its old target, and each folder its old owner and mode.",

@@ -41,7 +41,7 @@ internal sealed record VerifyMembersFenced : RunStep
 
     public static IEnumerable<DrPlanStep> Before(DeploymentSession deployment, IEnumerable<string> off) =>
         FencedNodes.Members(deployment, off.Select(deployment.Nodes.Get)) is [_, ..] members
-            ? [Plan(members) with { Why = "A service there could still run, beside those that this run starts." }]
+            ? [Plan(members) with { Why = "A service there could still be running, alongside those this run starts." }]
             : [];
 
     public override IEnumerable<string> LeavesOut() => Members.Select(member => member.Name);
@@ -53,7 +53,7 @@ internal sealed record VerifyMembersFenced : RunStep
         {
             null => StepState.Done("none of them accepts a connection"),
             var (member, seen) when IsFinal => StepState.Incomplete(
-                $"{member}: it was fenced, but is on again ({seen}). "
+                $"{member}: it was fenced, but is running again ({seen}). "
                 + "Run Get-DrScenario now: there may be a second primary"),
             var (member, seen) => throw FencedNodes.FencedNodeAnswers(member, seen),
         };

@@ -24,11 +24,11 @@ internal sealed record AdvanceIds : StandaloneServerStep
     {
         Id = "advance-ids",
         Node = server.Node.Name,
-        What = "Advance Zabbix's ids and the sequences past those that were given out",
+        What = "Advance Zabbix's ids and the sequences past the values already used",
         Why = "A proxy would deliver the values of a lost item to a new one with the same id.",
         Commands = [$"(psql) table ids, a marker in events and alerts, setval(): the last id + {IdCounters.Margin}"],
         Idempotent = true,
-        Proof = "PostgreSQL has accepted each statement. One that it refuses causes a warning.",
+        Proof = "PostgreSQL has accepted each statement. A statement that fails causes a warning.",
         Undo = "Nothing to undo: the recovered data is not in use yet.",
         TimeLimit = TimeSpan.FromMinutes(15),
         Server = standalone,
@@ -39,7 +39,7 @@ internal sealed record AdvanceIds : StandaloneServerStep
     public AdvanceIds Again() => this with
     {
         Id = "verify-ids",
-        What = "Check that Zabbix has given out no higher ids meanwhile",
+        What = "Check that Zabbix has not used higher ids in the meantime",
         Why = "If it has, the recovered server starts once more, and its ids are advanced again.",
         IsSecond = true,
     };
@@ -60,7 +60,7 @@ internal sealed record AdvanceIds : StandaloneServerStep
         {
             // An interrupted attempt may have started it.
             await Server.StopAsync(Changed, cancellation).ConfigureAwait(false);
-            End("none of them will be given out again", counters!.Unread.Except(saved.Unread));
+            End("none of them will be reused", counters!.Unread.Except(saved.Unread));
             return;
         }
 
@@ -83,7 +83,7 @@ internal sealed record AdvanceIds : StandaloneServerStep
 
         void End(string detail, IEnumerable<string> gaps)
         {
-            PgRecoveryFinding[] findings = [.. Findings.Listing(Finding, "ids may be given out again:", gaps)];
+            PgRecoveryFinding[] findings = [.. Findings.Listing(Finding, "ids may be reused:", gaps)];
             messages.Warn(findings);
             _look = StepState.Done(detail).With(findings);
         }

@@ -22,7 +22,7 @@ internal sealed class PasswordChoice
             else
             {
                 var findings = role.Any(login => login.IsRequired) ? _obstacles : _warnings;
-                findings.Add($"the role {role.Key} of {Sources(role)} is missing, or may not log in");
+                findings.Add($"the role {role.Key} of {Sources(role)} is missing, or is not allowed to log in");
             }
         }
     }
@@ -43,7 +43,7 @@ internal sealed class PasswordChoice
         foreach (var login in _changes)
         {
             var findings = login.IsRequired && login.Role != superuser ? _obstacles : _warnings;
-            findings.Add($"the role {login.Role} has another password than {login.Source} has for it");
+            findings.Add($"the role {login.Role} has a different password than the one used by {login.Source}");
         }
 
         _changes.Clear();
@@ -66,7 +66,7 @@ internal sealed class PasswordChoice
         // Setting that would open a login that was closed.
         if (hash is null)
         {
-            _warnings.Add($"the role {role} has no password, and does not get that of {Sources(logins)}");
+            _warnings.Add($"the role {role} has no password, and is not given the one used by {Sources(logins)}");
         }
         else if (logins.Find(SuitsAll) is { } common)
         {
@@ -74,7 +74,7 @@ internal sealed class PasswordChoice
         }
         else if (refused.Count < logins.Count)
         {
-            _warnings.Add($"the role {role} keeps its password, which is not that of {Sources(refused)}");
+            _warnings.Add($"the role {role} keeps its password, which differs from the one used by {Sources(refused)}");
         }
         else
         {

@@ -27,7 +27,7 @@ internal sealed record SetServicePasswords : StandaloneServerStep
         {
             Id = $"passwords-{node.Name}",
             Node = node.Name,
-            What = "Give the roles of Zabbix and the other services the passwords of their configuration files",
+            What = "Set the role passwords of Zabbix and the other services from their configuration files",
             Why = "The recovered database has the passwords of the target time, and no primary has the current ones.",
             Commands = ["(psql, where a password differs) ALTER ROLE … PASSWORD …"],
             Idempotent = true,
@@ -44,9 +44,9 @@ internal sealed record SetServicePasswords : StandaloneServerStep
     public SetServicePasswords WithoutChanges() => this with
     {
         What = "Verify that the files of Zabbix and the other services have the passwords of the restored database",
-        Why = "After a change of a password since the configuration archive, that service could not log in.",
+        Why = "If a password was changed after the configuration archive was made, that service could not log in.",
         Commands = ["(psql) SELECT rolname, rolpassword FROM pg_authid"],
-        Proof = "The roles exist, and the passwords for Zabbix and for replication fit their hashes.",
+        Proof = "The roles exist, and the passwords for Zabbix and for replication match their hashes.",
         Undo = "Nothing to undo: the step only reads.",
         OnlyVerifies = true,
     };

@@ -63,7 +63,7 @@ internal sealed class PatroniLogins(
             .TryAsync(() => SocketRelay.ConnectTcpAsync(node, address, port, cancellation)).ConfigureAwait(false);
         if (route is null)
         {
-            Warn($"{failure!.Finding}. Open that route, and restart Patroni there if it still does not.");
+            Warn($"{failure!.Finding}. Open that route, and restart Patroni there if it still does not log in.");
             return;
         }
 

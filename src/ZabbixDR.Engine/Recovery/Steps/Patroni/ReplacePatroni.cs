@@ -46,11 +46,11 @@ internal sealed record ReplacePatroni : NodeStep, IAffectsHealthCheck
     {
         Id = $"patroni-{patroni.Node.Name}",
         Node = patroni.Node.Name,
-        What = $"Replace the frozen Patroni by a new process, which becomes {(leads ? "the leader" : "a replica")}",
+        What = $"Replace the frozen Patroni with a new process, which becomes {(leads ? "the leader" : "a replica")}",
         Why = leads
             ? "It logs in to etcd again and takes over the running PostgreSQL. "
                 + "It starts first, so that no other Patroni can become the leader."
-            : "The leader is there already, and this server follows it.",
+            : "There is already a leader, and this server follows it.",
         Commands =
         [
             .. UnitFence.LiftCommands(patroni.Unit),
@@ -59,8 +59,8 @@ internal sealed record ReplacePatroni : NodeStep, IAffectsHealthCheck
         ],
         Idempotent = true,
         Proof = leads
-            ? "The fence is gone, and Patroni reports a running primary."
-            : "The fence is gone, and Patroni reports a running or streaming replica, "
+            ? "The block is removed, and Patroni reports a running primary."
+            : "The block is removed, and Patroni reports a running or streaming replica, "
                 + "or the primary if it has become the leader since.",
         Undo = "Nothing to undo: this is the state before the run, with a new process.",
         TimeLimit = s_limit,

@@ -26,7 +26,7 @@ internal static class StrictMode
         var mode = settings?["synchronous_mode"]?.ToString();
         return (PatroniWords.IsTrue(mode) || mode == "quorum")
             && PatroniWords.IsTrue(settings!["synchronous_mode_strict"]?.ToString())
-                ? StepState.Incomplete($"{only} has no synchronous standby, and accepts no commit. Run Get-DrScenario")
+                ? StepState.Incomplete($"{only} has no synchronous standby, and cannot commit. Run Get-DrScenario")
                 : null;
     }
 }

@@ -28,7 +28,7 @@ internal sealed record VerifyNoOtherLeader : RunStep
     public static VerifyNoOtherLeader Plan(IEnumerable<string> voters, IEnumerable<string> members) => new()
     {
         Id = "verify-no-other-leader",
-        What = "Verify that no member outside the topology leads Patroni",
+        What = "Verify that no member outside the topology is the Patroni leader",
         Why = "The run controls only the servers of the topology. Any other member could be the primary.",
         Commands = ["(etcd) read Patroni's keys leader, members and history"],
         Preparatory = true,

@@ -16,7 +16,7 @@ internal sealed record VerifyPatroniConfiguration : RunStep
     {
         Id = "verify-configuration",
         What = "Verify that Patroni's dynamic configuration is unchanged",
-        Why = "Patroni reads it from etcd only, and must not have replaced it by the bootstrap settings.",
+        Why = "Patroni reads it from etcd only, and must not have replaced it with the bootstrap settings.",
         Commands = [$"(etcd) read {key}"],
         Idempotent = true,
         Proof = $"The settings are the same as in {configuration.Source}.",

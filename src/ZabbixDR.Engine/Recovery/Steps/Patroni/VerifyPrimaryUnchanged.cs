@@ -41,7 +41,7 @@ internal sealed record VerifyPrimaryUnchanged : RunStep
         id,
         first,
         patronis,
-        "After a failover since the plan was made, this plan would cause a split brain. "
+        "If a failover happened after planning, this plan would cause a split brain. "
             + "While every Patroni is frozen, none can fail over.");
 
     /// <param name="id">The step's id.</param>
@@ -140,7 +140,7 @@ internal sealed record VerifyPrimaryUnchanged : RunStep
         DrErrorKind.Precondition,
         First,
         What,
-        "Patroni was paused since the plan was made, and would start no server",
+        "Patroni was paused after the plan was made, and would not start any server",
         $"Run patronictl resume on {First}, and resume the run with Resume-DrRun.");
 
     // Patroni demotes the primary when etcd is gone. If no server takes writes, it is still the primary as long as no
@@ -154,7 +154,7 @@ internal sealed record VerifyPrimaryUnchanged : RunStep
         null => state.Evidence,
         { IsInRecovery: false } => "takes writes",
         { } server when withPosition => string.Create(
-            CultureInfo.InvariantCulture, $"takes none, timeline {server.Timeline}, at {server.Lsn ?? default}"),
-        _ => "takes none",
+            CultureInfo.InvariantCulture, $"takes no writes, timeline {server.Timeline}, at {server.Lsn ?? default}"),
+        _ => "takes no writes",
     };
 }

@@ -19,11 +19,11 @@ namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
 internal sealed record WaitForPatroniLeader : RunStep
 {
     /// <summary>How to find out why Patroni promotes no server.</summary>
-    public static readonly string WhyNoLeader = "The logs of Patroni and PostgreSQL say why. "
-        + "If one has 'is not a child of this server's history' or waits for WAL again and again, "
+    public static readonly string WhyNoLeader = "The logs of Patroni and PostgreSQL show why. "
+        + "If one contains 'is not a child of this server's history' or repeatedly waits for WAL, "
         + "another site continued without this one: start that site. If it is permanently lost, "
         + $"abandon this run with {RunCommands.Abandon(null)}. "
-        + "Get-DrScenario then has the command that recovers its data from the "
+        + "Get-DrScenario then shows the command that recovers its data from the "
         + "archive.";
 
     // Patroni notices that etcd is back within loop_wait, 10 s by default. It promotes a server once the leader key's
@@ -55,7 +55,7 @@ internal sealed record WaitForPatroniLeader : RunStep
             Id = "wait-leader",
             What = "Wait until Patroni has a leader, if it may promote a server, and commit there",
             Why = "Patroni decides by itself, from its last record of the synchronous standbys. "
-                + "This run promotes no server.",
+                + "This run does not promote any server.",
             Commands =
             [
                 PatroniLogins.Command,
@@ -117,7 +117,7 @@ internal sealed record WaitForPatroniLeader : RunStep
             // An abandoned run may have blocked them all. Only a later command can change that, and it needs the lock.
             if (servers.Count == 0 && await AreAllBlockedAsync(cancellation).ConfigureAwait(false))
             {
-                _end = "Patroni runs on no server. Get-DrScenario names the next command.";
+                _end = "Patroni is not running on any server. Get-DrScenario shows the next command.";
                 messages?.Report(new OperationMessage(IsWarning: true, _end));
                 return true;
             }

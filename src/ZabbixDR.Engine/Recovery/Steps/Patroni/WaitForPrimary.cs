@@ -34,7 +34,7 @@ internal sealed record WaitForPrimary : WaitForWrites
         Id = $"wait-primary-{node.Name}",
         Node = node.Name,
         What = $"Wait until it is the primary, on {on}",
-        Why = "The other servers are fenced. Patroni does not promote a server that went back in time, "
+        Why = "The other servers are blocked. Patroni does not promote a server recovered to an earlier time, "
             + "since it seems too far behind (maximum_lag_on_failover). The step then requests a failover to it.",
         Commands =
         [
@@ -89,7 +89,7 @@ internal sealed record WaitForPrimary : WaitForWrites
         }
 
         var pause = status.Paused ? ", and is paused: run patronictl resume" : "";
-        var seen = $"Patroni says {status.RoleWord}, {status.StateWord}{pause}";
+        var seen = $"Patroni reports {status.RoleWord}, {status.StateWord}{pause}";
         var server = await ServerState.ReadAsync(Deployment.Postgres, Seen, cancellation).ConfigureAwait(false);
         if (server.Status is not { } postgres)
         {

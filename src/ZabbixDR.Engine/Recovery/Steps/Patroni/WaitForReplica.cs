@@ -42,7 +42,7 @@ internal sealed record WaitForReplica : NodeStep
         ],
         Destructive = true,
         Idempotent = true,
-        Proof = "PostgreSQL there receives a stream of the primary's timeline.",
+        Proof = "PostgreSQL there is streaming on the primary's timeline.",
         Undo = "Not needed: a standby is a copy of the primary.",
         // A rewind reads what both servers wrote since the fork. A rebuild copies the whole cluster.
         TimeLimit = TimeSpan.FromMinutes(30) + TimeSpan.FromSeconds(size / (10 << 20)),
@@ -67,7 +67,7 @@ internal sealed record WaitForReplica : NodeStep
         var (receiver, failure) = await DrException.TryAsync(() => ReceiverAsync(cancellation)).ConfigureAwait(false);
         if (receiver?.Stream is not { } stream)
         {
-            return StepState.NotDone(failure?.Message ?? "it receives no stream");
+            return StepState.NotDone(failure?.Message ?? "it is not streaming");
         }
 
         return stream.Status == "streaming" && stream.Timeline == primary.Timeline
@@ -159,7 +159,7 @@ internal sealed record WaitForReplica : NodeStep
 
         _isRebuilt = true;
         diverged.Reset();
-        var why = obstacle ?? "Patroni's log there says why";
+        var why = obstacle ?? "Patroni's log there shows why";
         messages?.Report(new OperationMessage(
             IsWarning: true, $"Rebuilding {Node}: {evidence}, and Patroni cannot rewind it ({why}). {ofLink}".Trim()));
     }

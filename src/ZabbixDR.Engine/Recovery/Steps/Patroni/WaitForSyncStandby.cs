@@ -13,10 +13,10 @@ internal sealed record WaitForSyncStandby : RunStep
     {
         Id = "wait-sync",
         What = "Wait until the primary has a synchronous standby",
-        Why = "Until then, the loss of the primary loses data.",
+        Why = "Until then, losing the primary means losing data.",
         Commands = ["(Patroni) GET /cluster"],
         Idempotent = true,
-        Proof = "Patroni names a synchronous standby that runs, or their tags allow none.",
+        Proof = "Patroni reports a running synchronous standby, or the standbys' tags allow none.",
         Undo = "Nothing to undo: the step only reads.",
         // Patroni chooses it in its next loop after the replica has caught up.
         TimeLimit = TimeSpan.FromMinutes(30),

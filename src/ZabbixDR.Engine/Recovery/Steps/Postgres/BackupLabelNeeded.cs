@@ -47,5 +47,5 @@ internal sealed record BackupLabelNeeded(string Reader, string Primary, int Repo
         IsFinal
             ? "The service comes back before that backup. If it fails, end the run with Resume-DrRun -SkipBackup, and "
                 + "then follow Get-DrScenario."
-            : "Test-DrReadiness backup.label,node.clock names the remedy.");
+            : "Test-DrReadiness backup.label,node.clock shows how to fix this.");
 }

@@ -29,10 +29,10 @@ internal sealed record CheckRecoveredData : StandaloneServerStep
             Id = $"check-data-{server.Node.Name}",
             Node = server.Node.Name,
             What = "Read Zabbix's version, hosts, items and newest value from the recovered database",
-            Why = "This is the last check before Zabbix gets this data. Until here, an undo costs nothing.",
+            Why = "This is the last check before Zabbix gets this data. Up to this point, a rollback loses nothing.",
             Commands = [$"(psql, in database {postgres.Database}) read dbversion, hosts, items and the history tables"],
             Idempotent = true,
-            Proof = "The database answers as Zabbix's. A value newer than the target causes a warning.",
+            Proof = "The queries show that it is a Zabbix database. A value newer than the target causes a warning.",
             Undo = "Nothing to undo: the step only reads.",
             TimeLimit = 2 * s_limit,
             Server = standalone,
@@ -75,7 +75,7 @@ internal sealed record CheckRecoveredData : StandaloneServerStep
         if (content is null)
         {
             var why = failure!.ProgramError.Contains(ZabbixContent.IsLocked, StringComparison.Ordinal)
-                ? "the transaction that is left out still locks one of Zabbix's tables, until the cutover"
+                ? "the excluded transaction still locks one of Zabbix's tables, until the cutover"
                 : failure.Finding;
             Warn($"The content of database {database} was not checked: {why}");
         }
@@ -91,7 +91,7 @@ internal sealed record CheckRecoveredData : StandaloneServerStep
         var checksums = setting == "off" ? "not checked: the database has no checksums" : PageChecksums;
         if (checksums == Wrong)
         {
-            Warn("The backup has found pages with wrong checksums, and the recovered data has them too.");
+            Warn("The backup found pages with wrong checksums, and the recovered data has them too.");
         }
 
         var facts = (content?.ByName ?? []).Append(new("page checksums", checksums)).ToList();

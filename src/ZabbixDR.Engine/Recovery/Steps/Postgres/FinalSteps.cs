@@ -29,7 +29,7 @@ internal static class FinalSteps
     public static IEnumerable<DrPlanStep> DeleteWorkFiles(ServerToRecover target, INode backupNode)
     {
         string[] units = [RestoreBackupSet.IdOn(target.Node), StandaloneServer.Step];
-        var why = $"They are not needed any more. {target.AsidePath} stays: Remove-PgKeptData removes it.";
+        var why = $"They are no longer needed. {target.AsidePath} stays: Remove-PgKeptData removes it.";
         return backupNode.Name == target.Node.Name
             ? [Delete(target.Node, target.Run, why, [.. units, TakeFullBackup.Name])]
             : [Delete(target.Node, target.Run, why, units), DeleteBackupFiles(backupNode, target.Run)];
@@ -37,7 +37,7 @@ internal static class FinalSteps
 
     /// <summary>Deletes what the backup's unit leaves if the run is interrupted while it runs.</summary>
     public static DrPlanStep DeleteBackupFiles(INode node, string run) =>
-        Delete(node, run, "They are not needed any more. The backup stays.", TakeFullBackup.Name);
+        Delete(node, run, "They are no longer needed. The backup stays.", TakeFullBackup.Name);
 
     private static EndUnits Delete(INode node, string run, string why, params string[] units) =>
         EndUnits.Plan(node, run, "Delete the run's work files", why, units) with { Destructive = false };

@@ -35,7 +35,7 @@ internal static class PointInTimeErrors
         $"Checking the free space beside {server.DataDirectory}",
         $"the restored data needs {ByteSize.ToText(needed)} beside what is there now, "
             + $"and {ByteSize.ToText(free)} is free",
-        "Free some space there, or recover over the current data with -InPlace. If another server has enough space, "
+        "Free up disk space there, or recover over the current data with -InPlace. If another server has enough space, "
             + $"you can name it with -Node. {NothingChanged}");
 
     /// <error>The recovered database needs a library that is not installed, such as an older TimescaleDB.</error>
@@ -45,8 +45,8 @@ internal static class PointInTimeErrors
             node,
             what,
             $"the recovered database needs a library that is not installed: {failure.Finding}",
-            "The backup may be older than an update of that extension. Install the version that it needs on all "
-                + "database hosts, beside the one in use, and resume the run.",
+            "The backup may be older than an upgrade of that extension. Install the version that it needs on all "
+                + "database hosts, alongside the one in use, and resume the run.",
             failure);
 
     /// <error>The recovered server has no usable Zabbix database.</error>
@@ -64,7 +64,7 @@ internal static class PointInTimeErrors
     /// <error>The user declined the cutover to the recovered data.</error>
     public static DrException ExchangeDeclined(string? node, string what) =>
         DrException.Of(
-            DrErrorKind.Precondition, node, what, "you have answered with no", "The service runs as before.");
+            DrErrorKind.Precondition, node, what, "you answered No", "The service is running as before.");
 
     /// <error>The restored copy was removed, because it took disk space that the service needs.</error>
     public static DrException CopyTooLarge(string? node, string what, FreeSpace leaves) => DrException.Of(
@@ -73,7 +73,7 @@ internal static class PointInTimeErrors
         what,
         $"it was stopped, and its files removed: less than {ByteSize.ToText(leaves.Bytes)} was free in "
             + $"{leaves.Folder}, which the running service needs",
-        "The service runs as before. Free some space there, or recover over the current data with -InPlace. "
+        "The service is running as before. Free up disk space there, or recover over the current data with -InPlace. "
             + "If another server has enough space, you can name it with -Node.");
 
     /// <error>A server does not answer, and -Fenced does not name it.</error>
@@ -82,7 +82,7 @@ internal static class PointInTimeErrors
         silent.Node,
         Tried,
         $"{silent.Finding}. It could still write, or come back with the data that must be undone",
-        "If its site is lost, switch off its host or disconnect it, and confirm this with -Fenced and its name "
+        "If its site is lost, power off its host or disconnect it, and confirm this with -Fenced and its name "
             + $"or site. The recovery then continues without it. {NothingChanged}",
         silent);
 
@@ -91,7 +91,7 @@ internal static class PointInTimeErrors
         DrErrorKind.Precondition,
         null,
         Tried,
-        $"no server takes writes ({string.Join("; ", servers)}), so the server to recover is not known",
+        $"no server takes writes ({string.Join("; ", servers)}), so it is unclear which server to recover",
         $"Name one of these with -Node: the last primary, if it is listed and its disk is intact. {NothingChanged}");
 
     /// <error>Patroni is paused, and the recovery needs it to act.</error>

@@ -106,12 +106,12 @@ internal sealed record QueriedServer(IChangingNode Node, PostgresSettings Settin
         }
     }
 
-    /// <error>PostgreSQL's answer to a query of a recovery does not have the expected form.</error>
+    /// <error>A query that a recovery ran returned a result in an unexpected format.</error>
     private DrException QueryAnswerUnreadable() => DrException.Of(
         DrErrorKind.InvalidData,
         Node.Name,
-        "Reading the answer of a query",
-        "it has another form than expected",
+        "Reading the result of a query",
+        "it has an unexpected format",
         "Check whether the tables are those of a supported version of Zabbix.");
 }
 

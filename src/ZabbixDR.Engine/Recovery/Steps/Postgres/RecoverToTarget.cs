@@ -20,7 +20,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 /// </summary>
 internal sealed record RecoverToTarget : StandaloneServerStep
 {
-    private const string EndedEarly = ". PostgreSQL has ended the recovery there, so this run cannot get further";
+    private const string EndedEarly = ". PostgreSQL has ended the recovery there, so this run cannot get any further";
 
     private const int FirstWithPrefetch = 15;
 
@@ -52,7 +52,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
         {
             Id = $"recover-{server.Node.Name}",
             Node = server.Node.Name,
-            What = $"Start PostgreSQL apart from the service, and recover to {target}",
+            What = $"Start PostgreSQL outside the service, and recover to {target}",
             Why = "The service must not replay the changes that are to be undone, or serve data that is not ready. "
                 + "PostgreSQL does not listen on the network.",
             Commands =
@@ -99,8 +99,8 @@ internal sealed record RecoverToTarget : StandaloneServerStep
         var detail = reading.State switch
         {
             UnitState.Running => log.LastSegment is { } segment
-                ? $"it recovers, {segment} was the last segment"
-                : "it recovers",
+                ? $"it is recovering, {segment} was the last segment"
+                : "it is recovering",
             UnitState.Absent => "it has not been started",
             var state => $"it has ended ({state})" + (log.Fatal is { } fatal ? $": {fatal}" : ""),
         };
@@ -248,7 +248,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
     {
         var stop = log.Stop is null ? "the end of the archive" : $"stopped {log.Stop}";
         return log.LastTransactionAt is { } time
-            ? $"{stop}; the last transaction is of {Targets.TargetTime.Text(time)}"
+            ? $"{stop}; the last transaction was at {Targets.TargetTime.Text(time)}"
             : stop;
     }
 
@@ -274,7 +274,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
         return facts;
     }
 
-    /// <error>PostgreSQL ended with an error while it replayed WAL.</error>
+    /// <error>PostgreSQL exited with an error while replaying WAL.</error>
     private DrException RecoveryFailed(UnitReading reading, RecoveryLog log, string output)
     {
         if (log.RanOutOfSpace)
@@ -290,7 +290,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
             DrErrorKind.InvalidData,
             Node,
             What,
-            $"PostgreSQL ended ({reading.State}{exitCode}): {log.Fatal ?? Tail(output)}",
+            $"PostgreSQL exited ({reading.State}{exitCode}): {log.Fatal ?? Tail(output)}",
             log.Fatal == RecoveryLog.LimitTooLow
                 ? "A setting such as max_connections was higher at that time than it is now. Raise it on the cluster "
                     + "(the log names it), and resume the run."
@@ -304,11 +304,11 @@ internal sealed record RecoverToTarget : StandaloneServerStep
         Node,
         What,
         log.Stop is null
-            ? "PostgreSQL recovered, and its log names no target where it stopped"
+            ? "PostgreSQL recovered, but its log does not show that it stopped at a target"
             : $"PostgreSQL did not stop at the target: it stopped {log.Stop}",
         "Do not use this data, and do not resume the run: start a new recovery.");
 
-    /// <error>It cannot be verified where the recovery stopped, because its log was lost.</error>
+    /// <error>The point at which the recovery stopped cannot be verified, because its log was lost.</error>
     private DrException RecoveryUnproven() => DrException.Of(
         DrErrorKind.InvalidData,
         Node,

@@ -57,7 +57,7 @@ internal sealed record RestoreBackupSet : UnitStep
             Id = IdOn(server.Node),
             Node = server.Node.Name,
             What = $"Restore {set.Label} ({ByteSize.ToText(set.DatabaseSize)}) into {data}",
-            Why = "The backup had stopped before the target. The service must not start PostgreSQL on it "
+            Why = "The backup finished before the target. The service must not start PostgreSQL on it "
                 + "before the recovery has ended there.",
             Commands = [ShellQuoting.Quote(command)],
             Idempotent = true,

@@ -41,7 +41,7 @@ internal sealed record SavePasswords : NodeStep
             Preparatory = true,
             Idempotent = true,
             Proof = $"{FileOf(run)} exists.",
-            Undo = "The file may stay: only root can read it.",
+            Undo = "The file can be left in place: only root can read it.",
             TimeLimit = TimeSpan.FromMinutes(1),
             Primary = primary.Name,
             User = postgres.User,

@@ -65,11 +65,11 @@ internal abstract record StandaloneServerStep : NodeStep
     protected DrException ServerEnded(UnitState state, RecoveryLog log) =>
         log.RanOutOfSpace ? PointInTimeErrors.CopyTooLarge(Node, What, Server.Leaves!) : ServerFailed(state, log);
 
-    /// <error>PostgreSQL ended after it was started without Patroni.</error>
+    /// <error>PostgreSQL exited after it was started without Patroni.</error>
     private DrException ServerFailed(UnitState state, RecoveryLog log) => DrException.Of(
         DrErrorKind.Remote,
         Node,
-        "Starting PostgreSQL apart from the service",
-        $"it ended ({state})" + (log.Fatal is { } fatal ? $": {fatal}" : ""),
+        "Starting PostgreSQL outside the service",
+        $"it exited ({state})" + (log.Fatal is { } fatal ? $": {fatal}" : ""),
         $"Its output is in /var/lib/zabbixdr/units/{Server.Unit}/output.").CausedBy(log.Cause);
 }

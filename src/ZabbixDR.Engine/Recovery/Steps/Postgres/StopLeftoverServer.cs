@@ -53,10 +53,10 @@ internal sealed record StopLeftoverServer : NodeStep
     {
         if (await ServerProcesses.ListAsync(Seen, Data, cancellation).ConfigureAwait(false) is [var first, ..] all)
         {
-            return StepState.NotDone($"{all.Count} processes run on {Data}, such as {first}");
+            return StepState.NotDone($"{all.Count} processes are running on {Data}, such as {first}");
         }
 
-        var stopped = StepState.Done("none runs");
+        var stopped = StepState.Done("none is running");
         return await ControlFile.ReadAsync(Seen, Bin, Data, User, cancellation).ConfigureAwait(false) is { } control
             ? stopped with { Facts = new Dictionary<string, string> { [CheckpointFact] = $"{control.Checkpoint}" } }
             : stopped;

@@ -30,7 +30,7 @@ internal sealed record StopStandaloneServer : StandaloneServerStep
         var unit = await NodeUnits.FindAsync(Seen, Server.Unit, cancellation).ConfigureAwait(false);
         if (unit.State == UnitState.Running)
         {
-            return StepState.NotDone("it runs");
+            return StepState.NotDone("it is running");
         }
 
         var program = $"{Server.BinDirectory}/pg_controldata";

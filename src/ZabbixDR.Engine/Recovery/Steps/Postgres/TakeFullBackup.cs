@@ -52,7 +52,7 @@ internal sealed record TakeFullBackup : UnitStep, IBackupStep
             Commands = [command.ToString()],
             Idempotent = true,
             Proof = "pgBackRest lists the new set, its WAL is archived, and it has no page errors.",
-            Undo = "The backup may stay: nothing depends on it.",
+            Undo = "The backup can be left in place: nothing depends on it.",
             // 5 MiB per second, as into a slow repository.
             TimeLimit = TimeSpan.FromHours(1) + TimeSpan.FromSeconds(size / (5 << 20)),
             Run = run,
@@ -96,7 +96,9 @@ internal sealed record TakeFullBackup : UnitStep, IBackupStep
             var warning = Read(await NodeUnits.OutputAsync(Seen, WorkUnit, cancellation).ConfigureAwait(false))
                 .LastWarning;
             return StepState.NotDone(
-                warning is null ? "it runs" : $"it runs, and has warned: {PgBackRestErrors.Printable(warning)}");
+                warning is null
+                    ? "it is running"
+                    : $"it is running, with a warning: {PgBackRestErrors.Printable(warning)}");
         }
 
         // The unit's files are deleted once the set is verified. After that, only the repository shows that the step is
@@ -124,7 +126,7 @@ internal sealed record TakeFullBackup : UnitStep, IBackupStep
                 IsWarning: true,
                 $"{finding}. The recovered data has no backup. Repair archiving (Debug-DrDeployment), "
                     + "then run Invoke-PgBackRestBackup Full."));
-            _done = StepState.Done("left out: archiving does not work");
+            _done = StepState.Done("skipped: archiving does not work");
             await ForgetAsync(cancellation).ConfigureAwait(false);
             return;
         }
@@ -136,7 +138,7 @@ internal sealed record TakeFullBackup : UnitStep, IBackupStep
             throw await ExplainAsync(end, console.Error ?? "", cancellation).ConfigureAwait(false);
         }
 
-        var label = console.NewLabel ?? throw BackupFailed(end, "it named no new set");
+        var label = console.NewLabel ?? throw BackupFailed(end, "it reported no new backup set");
         _done = await VerifyAsync(label, cancellation).ConfigureAwait(false);
         await ForgetAsync(cancellation).ConfigureAwait(false);
     }
@@ -187,7 +189,7 @@ internal sealed record TakeFullBackup : UnitStep, IBackupStep
         What,
         PgBackRestErrors.Printable(said),
         "A clock is or was wrong, or that backup was taken in a time zone east of UTC. "
-            + "Test-DrReadiness backup.label,node.clock says until when backups fail.");
+            + "Test-DrReadiness backup.label,node.clock shows how long backups will fail.");
 
     /// <error>The full backup after the recovery failed.</error>
     private DrException BackupFailed(UnitReading end, string said)
@@ -204,7 +206,7 @@ internal sealed record TakeFullBackup : UnitStep, IBackupStep
             Node,
             What,
             $"{end.State}{exitCode}: {PgBackRestErrors.Printable(said)}",
-            "Zabbix runs on the recovered data. "
+            "Zabbix is running on the recovered data. "
                 + $"Until this backup succeeds, another recovery must start from an older set.{start}");
     }
 }

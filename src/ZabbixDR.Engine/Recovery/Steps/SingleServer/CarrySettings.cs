@@ -36,8 +36,8 @@ internal sealed record CarrySettings : NodeStep
     {
         Id = $"carry-settings-{server.Node.Name}",
         Node = server.Node.Name,
-        What = "Give the recovered data the current settings, without a recovery target",
-        Why = "The backup has the configuration files of its own time, and pgBackRest has added the target to them.",
+        What = "Apply the current settings to the recovered data, without a recovery target",
+        Why = "The configuration files are as old as the backup, and pgBackRest has added the target to them.",
         Commands =
         [
             $"(each configuration file, certificate and key in {from}) cp -RPp FILE {to}",
@@ -58,7 +58,7 @@ internal sealed record CarrySettings : NodeStep
     {
         Id = $"save-settings-{Node}",
         What = $"Save the current settings in {To}",
-        Why = "The recovered data has those of the backup.",
+        Why = "The recovered data has the settings from the backup.",
         Mode = isOverwritten ? "complete" : "save",
         Commands = [Commands[0]],
         Proof = $"{MarkOf(run, "settings-saved")} exists. It is written last.",

@@ -40,14 +40,14 @@ internal abstract record CarryWal : NodeStep
         var files = printed.Lines.Where(line => line.Length > 0).Select(line => line.Split(' '))
             .ToLookup(words => words[0], words => words[^1]);
         _result = files.Contains("kept")
-            ? $"{Saved} has the WAL that an earlier attempt has saved"
+            ? $"{Saved} has the WAL that an earlier attempt saved"
             : $"WAL files: {files["archived"].Count()} archived, {files["copied"].Count()} copied";
         if (files["unpushed"].ToList() is [_, ..] unpushed)
         {
             messages?.Report(new OperationMessage(
                 IsWarning: true,
                 $"Not every repository has accepted {NameList.Of(unpushed, 3)}. The recovery does not depend on that, "
-                    + "but the older backups there may not reach the time after it."));
+                    + "but the older backups there may not be recoverable past that point."));
         }
 
         return files;

@@ -49,7 +49,7 @@ internal sealed record SaveWal : CarryWal
         if (wal != $"{Data}/pg_wal")
         {
             var text = $"{Data}/pg_wal was a link to {wal}. Check it after the recovery: only -InPlace restores that "
-                + "link. Otherwise the WAL is written to the disk of the data.";
+                + "link. Otherwise the WAL is written to the data disk.";
             messages?.Report(new OperationMessage(IsWarning: true, text));
         }
 

@@ -34,7 +34,7 @@ internal sealed record VerifyLastCommit : StandaloneServerStep
         Id = "verify-last-commit",
         Node = server.Node.Name,
         What = "Verify that the recovery has reached the last commit in the old WAL",
-        Why = "PostgreSQL takes a missing or damaged segment for the end of the WAL.",
+        Why = "PostgreSQL treats a missing or damaged segment as the end of the WAL.",
         Commands = [$"cat {saved}/last-commit"],
         Idempotent = true,
         Proof = "PostgreSQL's log says that it replayed up to that position.",
@@ -101,5 +101,5 @@ internal sealed record VerifyLastCommit : StandaloneServerStep
         $"{finding}: a segment in between is missing or damaged",
         Server.Elsewhere is null
             ? "This data is not in use."
-            : "This data is not in use. If the old data can still start, a rollback returns to it without a loss.");
+            : "This data is not in use. If the old data can still start, a rollback returns to it without data loss.");
 }

@@ -24,7 +24,7 @@ internal sealed record WaitForServer : WaitForWrites
         Id = $"wait-primary-{node.Name}",
         Node = node.Name,
         What = $"Wait until PostgreSQL accepts writes, on {on}",
-        Why = "systemd may report a start although the server has ended at once.",
+        Why = "systemd may report a successful start even if the server exited immediately.",
         Commands = ["(PostgreSQL) SELECT pg_is_in_recovery()"],
         Idempotent = true,
         Proof = $"PostgreSQL is not in recovery, and writes {on}.",

@@ -20,8 +20,8 @@ internal sealed record EnableUnits : NodeStep
     {
         Id = $"{id}-{node.Name}",
         Node = node.Name,
-        What = $"Start {string.Join(", ", units)} at each boot",
-        Why = "They were enabled on the old host. A new one would come back from a reboot without them.",
+        What = $"Enable {string.Join(", ", units)} at boot",
+        Why = "They were enabled on the old host. Otherwise they would not start when the new host reboots.",
         Commands = [Enable(units).ToString()],
         Idempotent = true,
         Proof = "systemd reports none of them as disabled, and all as active.",

@@ -33,7 +33,7 @@ internal static class FailedUnits
                 ? own
                 : await ReadLogAsync($"--unit={unit}").ConfigureAwait(false);
             var log = SafeText.Of(string.Join(" / ", SecretText.Of(lines)));
-            return log.Length == 0 ? $"{unit} does not run" : $"{unit} does not run ({log})";
+            return log.Length == 0 ? $"{unit} is not running" : $"{unit} is not running ({log})";
         }
 
         async Task<IReadOnlyList<string>> ReadLogAsync(string match)

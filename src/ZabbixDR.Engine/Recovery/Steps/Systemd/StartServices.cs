@@ -32,7 +32,7 @@ internal sealed record StartServices : NodeStep
             Why = "They were enabled on the old host. A package may have started them with its own settings.",
             Commands = [.. units.SelectMany(Start).Select(command => command.ToString())],
             Idempotent = true,
-            Proof = "The mark exists that is written after their restart, and systemd reports them as active.",
+            Proof = "The marker file that is written after their restart exists, and systemd reports them as active.",
             Undo = $"systemctl disable --now {string.Join(' ', units)}",
             TimeLimit = TimeSpan.FromMinutes(1 + (2 * units.Count)),
             Run = run,
@@ -50,7 +50,7 @@ internal sealed record StartServices : NodeStep
 
         var failed = await FailedUnits.FindAsync(Seen, Units, cancellation).ConfigureAwait(false);
         return failed.Count == 0
-            ? StepState.Done("they run")
+            ? StepState.Done("they are running")
             : StepState.Incomplete(await FailedUnits.DescribeAsync(Seen, failed, cancellation).ConfigureAwait(false));
     }
 

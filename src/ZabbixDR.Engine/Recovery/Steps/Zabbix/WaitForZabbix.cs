@@ -32,7 +32,7 @@ internal sealed record WaitForZabbix : RunStep
         return Plan() with
         {
             What = $"Wait until the Zabbix server on {names} reports",
-            Why = "A server that reports can take over from the active one.",
+            Why = "A server that sends heartbeats can take over from the active one.",
             Proof = $"Each one is active or a standby, and has reported since its start.",
             Servers = started,
         };
@@ -72,7 +72,7 @@ internal sealed record WaitForZabbix : RunStep
     {
         var hosts = Deployment.Nodes.With(NodeRole.ZabbixServer).Select(node => node.Name);
         var hopeless = RunNodes.Unfenced(hosts) is []
-            ? StepState.Incomplete("each Zabbix server is fenced")
+            ? StepState.Incomplete("all Zabbix servers are fenced")
             : await StrictMode.FindBlockedCommitsAsync(Deployment, RunNodes, cancellation).ConfigureAwait(false);
         if (hopeless is not null)
         {

@@ -23,8 +23,8 @@ public sealed class PasswordChoiceTests
     }
 
     [Theory]
-    [InlineData(OldHash, "old", "keeps its password, which is not that of PgBouncer")]
-    [InlineData(null, "new", "has no password, and does not get that of Zabbix, PgBouncer")]
+    [InlineData(OldHash, "old", "keeps its password, which differs from the one used by PgBouncer")]
+    [InlineData(null, "new", "has no password, and is not given the one used by Zabbix, PgBouncer")]
     public void A_role_that_may_be_right_is_left_alone_with_a_warning(string? hash, string own, string warning)
     {
         var choice = Choose(hash, own, "new");

@@ -47,7 +47,7 @@ public sealed class VerifyPrimaryUnchangedTests
 
         Assert.Equal(("PrimaryMoved", DrErrorKind.Precondition, First), (refused.Id, refused.Kind, refused.Node));
         Assert.Contains(
-            $"pg-a takes none, timeline 1, at 0/3000000; pg-b takes none, timeline {timeline}, "
+            $"pg-a takes no writes, timeline 1, at 0/3000000; pg-b takes no writes, timeline {timeline}, "
                 + $"at {new PgLsn(position)}; the plan makes pg-a the leader. Roll the run back",
             refused.Message,
             StringComparison.Ordinal);
@@ -60,7 +60,7 @@ public sealed class VerifyPrimaryUnchangedTests
 
         Assert.Equal("PrimaryMoved", refused.Id);
         Assert.Contains(
-            "pg-a takes none, timeline 1, at 0/3000000; pg-b is stopped; the plan makes pg-a the leader",
+            "pg-a takes no writes, timeline 1, at 0/3000000; pg-b is stopped; the plan makes pg-a the leader",
             refused.Message,
             StringComparison.Ordinal);
     }

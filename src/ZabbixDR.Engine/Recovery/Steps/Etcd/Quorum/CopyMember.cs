@@ -48,7 +48,7 @@ internal sealed record CopyMember : UnitStep
             Commands = [$"cp -a --reflink=auto {from} {to}.part", $"mv {to}.part {to}"],
             Idempotent = true,
             Proof = $"{to} exists. The copy gets that name once it is complete and on disk.",
-            Undo = "The copy may stay.",
+            Undo = "The copy can be left in place.",
             TimeLimit = TimeSpan.FromMinutes(10) + TimeSpan.FromSeconds(size >> 20),
             Run = member.Run,
             Unit = member.Unit,
@@ -101,5 +101,5 @@ internal sealed record CopyMember : UnitStep
         Node,
         What,
         said,
-        "The data itself was only read. Free some space, or find out why the data cannot be read.");
+        "The data itself was only read. Free up disk space, or find out why the data cannot be read.");
 }

@@ -17,7 +17,7 @@ internal static class EtcdRepairErrors
             healthy,
             sick.Node,
             $"; {name} is {(sick.IsLearner ? "a learner" : "a member that did not")}",
-            $"Replace that member: first Remove-EtcdMember {name}, then this command again, which brings it back.");
+            $"Replace that member: first Remove-EtcdMember {name}, then this command again to re-add it.");
     }
 
     public static DrException EtcdHasQuorum(IEnumerable<string> healthy, IReadOnlyCollection<EtcdHost> missing)
@@ -39,7 +39,7 @@ internal static class EtcdRepairErrors
         null,
         Tried,
         $"no member answers: {string.Join("; ", endpoints.Select(one => $"{one.Name}: {one.Reason}"))}",
-        "Name the member with the newest data: Repair-EtcdQuorum -Survivor NAME. If no data is left, use "
+        "Specify the member with the newest data: Repair-EtcdQuorum -Survivor NAME. If no data is left, use "
             + "Restore-EtcdSnapshot.");
 
     /// <error>Another etcd member has newer data than the named survivor.</error>
@@ -47,7 +47,7 @@ internal static class EtcdRepairErrors
         DrErrorKind.Precondition,
         survivor,
         Tried,
-        $"{fresher.Name} has more of the log (raft index {fresher.RaftIndex})",
+        $"{fresher.Name} has a more recent log (raft index {fresher.RaftIndex})",
         $"Use that member: -Survivor {fresher.Name}.");
 
     /// <error>The data directory of the surviving etcd member is missing or empty.</error>
@@ -63,18 +63,18 @@ internal static class EtcdRepairErrors
         DrErrorKind.Precondition,
         member,
         Tried,
-        $"the run cannot stop {member} ({why}), and -Fenced does not name it. If lost members return together, "
-            + "they form the old cluster with its quorum, beside the new one: a split brain",
-        "Make sure that it stays off, or that nothing can reach its etcd: switch off its power, or use a firewall. "
+        $"the run cannot stop {member} ({why}), and -Fenced does not name it. If the lost members come back together, "
+            + "they re-form the old cluster, with a quorum, alongside the new one: a split brain",
+        "Make sure that it stays off, or that nothing can reach its etcd: power it off, or use a firewall. "
             + $"Then confirm it with -Fenced {member}.");
 
-    /// <error>An etcd member that -Fenced names is still on.</error>
+    /// <error>An etcd member that -Fenced names is still running.</error>
     public static DrException EtcdMemberAnswers(string member, string seen) => DrException.Of(
         DrErrorKind.Precondition,
         member,
         Tried,
         $"-Fenced names {member}, but it is on: {seen}",
-        "Switch it off, or disconnect it from all other nodes. "
+        "Power it off, or disconnect it from all other nodes. "
             + "Or make it reachable from the management host, so that the run can stop its etcd.");
 
     /// <error>-Survivor names no node with the role etcd.</error>
@@ -90,15 +90,15 @@ internal static class EtcdRepairErrors
         DrErrorKind.Precondition,
         survivor.Name,
         Tried,
-        $"how etcd is started on the survivor is not known: {survivor.Obstacle}",
+        $"it is unknown how etcd is started on the survivor: {survivor.Obstacle}",
         "Fix that, or name another survivor: -Survivor NAME.");
 
-    /// <error>An etcd member still knows a leader, so the quorum is not lost.</error>
+    /// <error>An etcd member still reports a leader, so the quorum is not lost.</error>
     public static DrException EtcdHasLeader(EtcdEndpoint member) => DrException.Of(
         DrErrorKind.Precondition,
         member.Name,
         Tried,
-        "it still knows a leader. So a majority is up, although no member answered a read in time",
+        "it still reports a leader, so a majority is up, although no member answered a read in time",
         "etcd is overloaded, or its disk is slow: see its log. Nothing was changed.");
 
     /// <error>etcd has a quorum, so there is none to repair.</error>

@@ -36,7 +36,7 @@ internal sealed record ForceNewCluster : NodeStep, ILiftsFence
         {
             Id = $"force-new-cluster-{member.Node.Name}",
             Node = member.Node.Name,
-            What = "Start etcd once as a cluster of one member, with its data",
+            What = "Start etcd once as a single-member cluster, with its data",
             Why = "A majority of the old members is permanently lost. "
                 + "etcd keeps the keys, users and revision, and removes the other members.",
             Commands =

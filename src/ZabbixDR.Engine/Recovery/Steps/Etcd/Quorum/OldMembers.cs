@@ -9,7 +9,8 @@ namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 internal static class OldMembers
 {
     private const string MayMeet =
-        "If lost members meet again, they form the old cluster with its quorum, beside the new one: a split brain.";
+        "If the lost members reconnect, they re-form the old cluster, with a quorum, "
+        + "alongside the new one: a split brain.";
 
     /// <summary>Stops a member's etcd, and keeps it stopped.</summary>
     // Without a quorum, requests of Patroni never end, and etcd waits for them when it stops: up to 90 s (3.5.16).
@@ -38,7 +39,7 @@ internal static class OldMembers
     {
         var reason = node.Obstacle is null ? "" : $" ({node.Obstacle})";
         return node.Answers
-            ? $"left out of etcd{reason}, and fenced. Run Repair-EtcdQuorum when a return is possible."
+            ? $"left out of etcd{reason}, and blocked from starting. Run Repair-EtcdQuorum when it can rejoin."
             : "left out of etcd. Two old members must never run together: start one host at a time, and stop its "
                 + "etcd. Then run Repair-EtcdQuorum, which moves the old data aside.";
     }

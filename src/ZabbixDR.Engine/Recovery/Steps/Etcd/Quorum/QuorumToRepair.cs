@@ -20,13 +20,13 @@ internal sealed record QuorumToRepair(
     IReadOnlyList<FencedMember> Fenced)
 {
     /// <summary>Until when a repair can be rolled back, for its question.</summary>
-    public const string Rollback = "until etcd starts as a cluster of one member";
+    public const string Rollback = "until etcd starts as a single-member cluster";
 
     private const string CopyNeedsStop =
-        "Without a quorum it serves nobody. It must stay stopped while its data is copied.";
+        "Without a quorum it cannot serve clients. It must stay stopped while its data is copied.";
     private const string Unlisted =
-        "etcd does not show its list of members now, since a login by password needs a quorum. "
-        + "Make sure that it had no members other than the topology's nodes: they would be the old cluster.";
+        "etcd cannot list its members now, because password authentication needs a quorum. "
+        + "Make sure that it had no members other than the topology's nodes: those would form the old cluster.";
 
     /// <summary>What the user must know about the survivor.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
