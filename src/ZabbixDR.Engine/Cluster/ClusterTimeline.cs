@@ -22,7 +22,7 @@ internal sealed record ClusterTimeline
     public (int Parent, PgLsn At)? LastFork { get; init; }
 
     /// <summary>Why the cluster's timeline may not be known, such as that no server answered.</summary>
-    public string Why { get; init; } = "no server was asked";
+    public string Why { get; init; } = "no server was queried";
 
     /// <summary>True where several servers accept writes: then none of their timelines is the cluster's.</summary>
     public bool IsSplit { get; init; }

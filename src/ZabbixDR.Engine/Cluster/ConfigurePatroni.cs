@@ -82,11 +82,11 @@ public sealed class ConfigurePatroni
         }
     }
 
-    /// <error>Patroni accepted a change, but its configuration does not have it.</error>
+    /// <error>Patroni accepted a change, but the change is missing from its configuration.</error>
     private DrException PatroniConfigurationNotKept(IEnumerable<string> missing) => DrException.Of(
         DrErrorKind.Remote,
         _found.Node.Name,
         "Reading the dynamic configuration back",
-        $"Patroni accepted the change, but its configuration does not have it: {string.Join("; ", missing)}",
+        $"Patroni accepted the change, but it is missing from the configuration: {string.Join("; ", missing)}",
         "Another client may have changed the configuration meanwhile. Check Get-PatroniConfiguration.");
 }

@@ -80,7 +80,7 @@ public sealed class PausePatroni
         null,
         $"Reading the cluster {cluster.Scope}",
         $"no member can read the DCS ({cluster.Reason})",
-        "Patroni keeps the mode in the DCS: wait until Test-EtcdEndpoint shows etcd healthy. Nothing was changed.");
+        "Patroni stores the mode in the DCS: wait until Test-EtcdEndpoint shows etcd healthy. Nothing was changed.");
 
     /// <error>A member did not report the pause or the resume in time.</error>
     private DrException PauseUnseen(IEnumerable<string> unaware, TimeSpan limit) => DrException.Of(

@@ -23,8 +23,8 @@ public static class PendingRestarts
             null => $"It is not known whether a restart of PostgreSQL is pending: {failure!.Finding}.",
             [] => null,
             var members => $"A restart of PostgreSQL is pending on {string.Join(", ", members)}. When a short outage "
-                + "suits you, run Restart-PatroniMember -Pending -IncludeLeader. A standby takes a lower limit only "
-                + "after the primary, so it may need a second restart.",
+                + "is acceptable, run Restart-PatroniMember -Pending -IncludeLeader. A standby applies a lower limit "
+                + "only after the primary, so it may need a second restart.",
         };
     }
 }

@@ -16,7 +16,7 @@ internal static class ReadClusterTimeline
     {
         if (deployment.Topology.Postgres is null)
         {
-            return new ClusterTimeline { Why = "the topology has no section postgres" };
+            return new ClusterTimeline { Why = "the topology has no postgres section" };
         }
 
         var fork = ForkAsync(deployment, cancellation);

@@ -51,14 +51,15 @@ public static class ResetGuard
             _ => check.UniqueWal,
         };
 
-    /// <error>The replica cannot log in to the primary for replication, so no rebuild can end in streaming.</error>
+    /// <error>The replica cannot log in to the primary for replication, so it could not stream after a rebuild.</error>
     private static DrException ReplicationLoginFails(string node, string error) => DrException.Of(
         DrErrorKind.Precondition,
         node,
         Tried,
-        $"its replication login to the primary fails, and would after a rebuild too ({error}); nothing was changed",
-        "Correct the password of postgresql.authentication.replication, pg_hba.conf, or the way to the primary's port. "
-            + "The replica may then follow by itself.");
+        $"its replication login to the primary fails, and would still fail after a rebuild ({error}); "
+            + "nothing was changed",
+        "Correct the password of postgresql.authentication.replication, pg_hba.conf, or network access to the "
+            + "primary's port. The replica may then resume replication by itself.");
 
     /// <error>Patroni would rebuild the replica from a backup from which it cannot follow the primary.</error>
     private static DrException BackupCannotFollow(string node, string fault) => DrException.Of(
@@ -74,5 +75,5 @@ public static class ResetGuard
         node,
         Tried,
         $"only this server has {wal}; nothing was changed",
-        "Copy its data directory if anybody may need that. Then repeat the command with -DiscardWal.");
+        "Copy its data directory if anyone might need that WAL. Then repeat the command with -DiscardWal.");
 }

@@ -157,12 +157,13 @@ public sealed class ResetPatroniMember
         "the cluster has no leader to copy from, and this replica may have the only data left; nothing was changed",
         "Wait until Get-PatroniCluster shows a leader, or recover one first.");
 
-    /// <error>The reinitialized replica did not stream in time.</error>
+    /// <error>The reinitialized replica did not start streaming in time.</error>
     private DrException ReplicaNotRebuilt(TimeSpan limit, IReadOnlyList<string> log) => DrException.Of(
         DrErrorKind.Timeout,
         _target.Node.Name,
         "Reinitializing the replica",
-        $"it does not stream after {limit:g}; the last lines of Patroni's log: {string.Join(" | ", log.TakeLast(3))}",
+        $"it is still not streaming after {limit:g}; the last lines of Patroni's log: "
+            + string.Join(" | ", log.TakeLast(3)),
         "Patroni continues by itself; a large database takes longer than -Timeout. Check Get-PatroniCluster, and look "
         + "for a failed method in Patroni's log on that node.");
 }

@@ -30,7 +30,7 @@ public sealed class RestartPatroniMember
 
     /// <summary>What is done, for the question.</summary>
     public string Action => Leads
-        ? "Restart PostgreSQL on the LEADER: no server accepts writes meanwhile"
+        ? "Restart PostgreSQL on the LEADER: no server accepts writes during the restart"
         : "Restart PostgreSQL on the replica";
 
     /// <summary>The names of the members with a setting that waits for a restart.</summary>
@@ -138,7 +138,7 @@ public sealed class RestartPatroniMember
         null,
         "Restarting members of the Patroni cluster",
         "no member is named",
-        "Name the members, or use -Pending for all that wait for a restart. Nothing was changed.");
+        "Name the members, or use -Pending for all members with a pending restart. Nothing was changed.");
 
     /// <error>The leader was not restarted, because -IncludeLeader is missing.</error>
     private static DrException LeaderSpared(PatroniTarget target) => DrException.Of(
@@ -156,7 +156,7 @@ public sealed class RestartPatroniMember
         _target.Node.Name,
         "Restarting PostgreSQL",
         "a member restarted before it did not come back, and the leader may be the only one left; it was not restarted",
-        "Check Get-PatroniCluster, and restart the leader once the others stream.");
+        "Check Get-PatroniCluster, and restart the leader once the others are streaming.");
 
     /// <error>After its restart, the member is neither the leader nor a streaming replica.</error>
     private DrException MemberNotBack() => DrException.Of(

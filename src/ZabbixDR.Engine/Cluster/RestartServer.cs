@@ -58,5 +58,5 @@ internal static class RestartServer
         node.Name,
         $"Restarting {unit}",
         finding,
-        $"Zabbix has no database now. Correct the cause, and run systemctl start {unit} there.");
+        $"Zabbix has no database now. Fix the cause, and run systemctl start {unit} on that node.");
 }

@@ -46,7 +46,7 @@ internal static class RewindTrial
         {
             ["t", "t"] => null,
             ["f", _] => "the database has neither data checksums nor wal_log_hints",
-            [_, "f"] => "the rewind user may not execute pg_ls_dir, pg_stat_file and pg_read_binary_file",
+            [_, "f"] => "the rewind user lacks EXECUTE on pg_ls_dir, pg_stat_file and pg_read_binary_file",
             _ => result.Outcome == LoginOutcome.Refused ? failure : throw RewindUntried(node, failure),
         };
     }
@@ -55,7 +55,7 @@ internal static class RewindTrial
     private static DrException RewindUntried(INode node, string why) => DrException.Of(
         DrErrorKind.Remote,
         node.Name,
-        "Trying the rewind login",
+        "Testing the rewind login",
         why,
         "Check Patroni's configuration on that node, and its connection to the other servers.");
 }

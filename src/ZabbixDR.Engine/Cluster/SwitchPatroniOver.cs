@@ -247,7 +247,7 @@ public sealed class SwitchPatroniOver
     /// <summary>Why a member cannot take over, as a clause; null where it can.</summary>
     internal static string? Unfitness(PatroniCluster cluster, PatroniMember member) => member switch
     {
-        { Role: PatroniRole.Leader or PatroniRole.StandbyLeader } => "it is the leader already",
+        { Role: PatroniRole.Leader or PatroniRole.StandbyLeader } => "it is already the leader",
         { IsAnswering: false } => $"its Patroni does not answer ({member.Reason})",
         _ when PromotionRules.Limitation(member) is { } limitation => limitation.Reason,
         { State: not (PatroniState.Streaming or PatroniState.Running) } =>
@@ -270,7 +270,7 @@ public sealed class SwitchPatroniOver
         $"{reason}; nothing was changed",
         target.Member.Role is PatroniRole.Leader or PatroniRole.StandbyLeader
             ? "Name another member. Without -Candidate, the best standby takes over."
-            : "Wait until Get-PatroniCluster shows it streaming, in synchronous mode as SyncStandby, or name another "
+            : "Wait until Get-PatroniCluster shows it streaming (as SyncStandby, in synchronous mode), or name another "
                 + "-Candidate.");
 
     /// <error>The candidate lacks software that Zabbix's database needs.</error>
@@ -290,7 +290,7 @@ public sealed class SwitchPatroniOver
             null,
             $"Looking for a member of {cluster.Scope} that can take over",
             $"there is none ({string.Join("; ", reasons)}); nothing was changed",
-            "Wait until Get-PatroniCluster shows a standby that streams, in synchronous mode a synchronous one.");
+            "Wait until Get-PatroniCluster shows a streaming standby (a synchronous one, in synchronous mode).");
     }
 
     /// <error>The leader key in the DCS does not name the server that is the primary.</error>
@@ -307,7 +307,7 @@ public sealed class SwitchPatroniOver
         DrErrorKind.Timeout,
         _candidate.Node.Name,
         $"Waiting for PostgreSQL on {Candidate} to be the primary",
-        $"Patroni calls it the leader, but {limit.TotalSeconds:0} s later PostgreSQL does not confirm it "
+        $"Patroni reports it as the leader, but {limit.TotalSeconds:0} s later PostgreSQL does not confirm it "
         + $"({last?.Message ?? "another node is the primary"})",
         "Check Get-PatroniCluster and PostgreSQL's log on that node.");
 
@@ -315,7 +315,7 @@ public sealed class SwitchPatroniOver
     private DrException OldLeaderNotBack(TimeSpan limit) => DrException.Of(
         DrErrorKind.Timeout,
         _leader.Node.Name,
-        $"Waiting for {Leader} as a replica",
+        $"Waiting for {Leader} to become a replica",
         $"{Candidate} is the primary, but {Leader} did not stream from it within {limit.TotalSeconds:0} s",
         "No data is lost, but there is no standby until it streams. Check PostgreSQL's and Patroni's log on that node. "
         + "Reset-PatroniMember copies its data again.")

@@ -77,7 +77,7 @@ public static class FormerInputs
     private static string Required(DrPlan plan, string name) =>
         Optional(plan, name) ?? throw PlanInputMissing(plan, name);
 
-    /// <error>A YAML plan is of a recovery that this version does not have.</error>
+    /// <error>A YAML plan is for a recovery that this version does not have.</error>
     private static DrException RunbookUnknown(DrPlan plan) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

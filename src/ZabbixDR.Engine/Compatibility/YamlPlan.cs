@@ -79,5 +79,5 @@ internal static class YamlPlan
         parent is YamlMappingNode map && map.Children.TryGetValue(key, out var node) ? node : null;
 
     private static string Scalar(YamlNode node) =>
-        (node as YamlScalarNode)?.Value ?? throw new FormatException($"line {node.Start.Line} is not a text");
+        (node as YamlScalarNode)?.Value ?? throw new FormatException($"line {node.Start.Line} is not a string");
 }
