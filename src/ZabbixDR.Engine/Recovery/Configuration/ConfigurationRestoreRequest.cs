@@ -39,12 +39,12 @@ public sealed record ConfigurationRestoreRequest(
         return new PlanOutline(
             "a copy of each file that is replaced",
             downtime + string.Concat(left.Select(fact => $"; on {fact.Name}: {fact.Value}")),
-            "also after the run")
+            "even after the run")
         {
             Loses = "the changes in these files since the archive",
             Phases =
             [
-                PlanPhase.First("Write the files beside those in use"),
+                PlanPhase.First("Write the files next to the current ones"),
                 PlanPhase.From<PutFilesInPlace>("Put them in place"),
                 PlanPhase.From<RestartService>("Restart the services"),
             ],

@@ -85,5 +85,5 @@ public sealed record FilesToRestore(
         null,
         "Finding the archive to restore from",
         "the pipeline names several archives for a node, or differences between two nodes",
-        "Nothing was changed. Give one archive, or the result of one comparison with an archive.");
+        "Nothing was changed. Specify one archive, or the result of one comparison with an archive.");
 }

@@ -53,7 +53,7 @@ public sealed record NamedPath(string Name, Func<string, bool> Selects)
             {
                 var used = archives.First(archive => archive.Nodes.Contains(node));
                 return ConfigurationPathNotArchived(
-                    node.Name, [used], $"Another one has it. Use -Node {node.Name} -ArchivePath {file.FullName}");
+                    node.Name, [used], $"Another archive has it. Use -Node {node.Name} -ArchivePath {file.FullName}");
             }
         }
 
@@ -94,7 +94,7 @@ public sealed record NamedPath(string Name, Func<string, bool> Selects)
         "Backup-DrConfiguration does not read this path on these nodes",
         $"Get-DrConfigurationPath lists what it reads, and configuration.include adds to it.{hint}");
 
-    /// <error>The configuration archive does not have the path.</error>
+    /// <error>The configuration archive does not contain the path.</error>
     private DrException ConfigurationPathNotArchived(
         string? node, IReadOnlyList<ArchiveOfNodes> archives, string remedy) => DrException.Of(
             DrErrorKind.NotFound,

@@ -22,7 +22,7 @@ internal sealed record PutFilesBack : ExchangeFiles
         Id = $"put-back-{restored.Node}",
         Node = restored.Node,
         What = "Put the old files back in place, and keep the restored ones",
-        Why = "Nothing is deleted. Files that did not exist before the run leave their place.",
+        Why = "Nothing is deleted. Files that did not exist before the run are moved aside.",
         Commands =
         [
             .. restored.Folders.SelectMany(folder => folder.Entries).Select(path => $"(replace) {path}"),
@@ -30,7 +30,7 @@ internal sealed record PutFilesBack : ExchangeFiles
         ],
         Destructive = true,
         Idempotent = true,
-        Proof = "No kept file is left, and the mark that is written last exists.",
+        Proof = "No kept file is left, and the marker file, which is written last, exists.",
         Undo = $"The restored files are in {Places(restored.Folders, restored.Run, "undone")}.",
         TimeLimit = Limit,
         Run = restored.Run,
@@ -46,7 +46,7 @@ internal sealed record PutFilesBack : ExchangeFiles
     public static PutFilesBack PlanUnused(PutFilesInPlace prepared) => Plan(prepared, []) with
     {
         What = "Remove the prepared files. None of them was put in place",
-        Why = "No program reads them, but they may hold keys.",
+        Why = "No program reads them, but they may contain keys.",
         Commands = [.. prepared.Folders.Select(folder => $"(remove) {folder.Work(prepared.Run)}/new")],
         Destructive = false,
         Undo = "Not needed: the archive has the files.",

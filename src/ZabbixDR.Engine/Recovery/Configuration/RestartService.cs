@@ -44,7 +44,7 @@ internal sealed record RestartService : NodeStep
         service.Kind != ServiceKind.PostgresReload ? Restart(node, service, run) : Restart(node, service, run) with
         {
             What = $"Reload {service.Unit}",
-            Why = "It then reads its rules for logins again. No session ends.",
+            Why = "It then rereads its authentication rules. No session is disconnected.",
             Commands = [$"systemctl reload {service.Unit}"],
         };
 
@@ -53,7 +53,7 @@ internal sealed record RestartService : NodeStep
         Id = Named("restart", node, service.Unit),
         Node = node.Name,
         What = $"Restart {service.Unit}",
-        Why = "It reads the restored files only at its start.",
+        Why = "It reads the restored files only at startup.",
         Commands = [$"systemctl restart {service.Unit}"],
         Destructive = true,
         Idempotent = true,
@@ -61,7 +61,7 @@ internal sealed record RestartService : NodeStep
         {
             ServiceKind.Etcd => "The member answers a linearizable read.",
             ServiceKind.Postgres or ServiceKind.PostgresReload => "PostgreSQL accepts writes.",
-            ServiceKind.Patroni => "PostgreSQL there receives a stream from the primary.",
+            ServiceKind.Patroni => "PostgreSQL on that node is streaming from the primary.",
             _ => "systemd reports the unit as active.",
         },
         Undo = "Not needed.",
@@ -110,7 +110,7 @@ internal sealed record RestartService : NodeStep
                 (await ServerState.ReadAsync(Deployment.Postgres, Seen, cancellation).ConfigureAwait(false)).IsWritable,
             _ => true,
         };
-        return new StepState(isBack, $"{Unit} was restarted{(isBack ? "" : ", and does not serve yet")}");
+        return new StepState(isBack, $"{Unit} was restarted{(isBack ? "" : ", but is not ready yet")}");
     }
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
@@ -199,9 +199,9 @@ internal sealed record RestartService : NodeStep
     private DrException ServerRestartRefused(string finding) => DrException.Of(
         DrErrorKind.Precondition,
         Node,
-        $"Putting the restored files into effect for {Unit}",
+        $"Applying the restored files to {Unit}",
         finding,
-        "The files are in place, but PostgreSQL still runs with its former settings. Correct the cause.");
+        "The files are in place, but PostgreSQL still runs with its previous settings. Fix the cause.");
 
     /// <error>Patroni was not restarted, because no other server would accept writes.</error>
     private DrException PatroniLeaderAtRisk(bool isLeader) => DrException.Of(

@@ -182,8 +182,8 @@ internal sealed record CopyPlace(
         DrErrorKind.Precondition,
         request.Node,
         Finding,
-        reasons.Count == 0 ? "the topology has no node of role postgres or scratch" : string.Join("; ", reasons),
-        "Free some space, or give another node the role scratch in the topology. It needs PostgreSQL's programs "
+        reasons.Count == 0 ? "the topology has no node with the role postgres or scratch" : string.Join("; ", reasons),
+        "Free disk space, or give another node the role scratch in the topology. It needs PostgreSQL's programs "
             + "and extensions, and pgBackRest with its configuration. "
-            + "-Node and -Directory choose another place. Nothing was changed.");
+            + "Use -Node and -Directory to choose another location. Nothing was changed.");
 }

@@ -50,6 +50,6 @@ internal sealed class RowCounter(Stream inner, Action<long> onRows) : WriteOnlyS
         DrErrorKind.InvalidData,
         null,
         "Copying rows",
-        "the node of the copy has sent a line that no row of PostgreSQL's has",
+        "the node of the copy sent a line that is not a valid PostgreSQL row",
         "Nothing was changed. Check who controls that node.");
 }

@@ -80,7 +80,7 @@ internal sealed class RunCopy(DeploymentSession deployment, CopyRequest request,
         {
             throw Failed(
                 $"the file system of {plan.Unit.Place.Directory} has too little free space left",
-                "Free some space, or choose another place with -Node and -Directory.");
+                "Free disk space, or choose another location with -Node and -Directory.");
         }
 
         if (end.State == UnitState.TimedOut)
@@ -92,7 +92,7 @@ internal sealed class RunCopy(DeploymentSession deployment, CopyRequest request,
         {
             var failure = Failed(_output.RestoreError ?? _output.Log.Unreadable?.ToString()
                 ?? $"its unit has ended ({end.State}). {_output.LogTail}");
-            throw plan.LeftOut.Files.Count > 0 ? failure.With("To leave no table out, add -FullCopy.") : failure;
+            throw plan.LeftOut.Files.Count > 0 ? failure.With("To include all tables, add -FullCopy.") : failure;
         }
 
         if (!plan.IsStandby && _output.StopsRead > 0 && !_output.Log.HasReached(plan.Stops[0].Target))
@@ -111,8 +111,8 @@ internal sealed class RunCopy(DeploymentSession deployment, CopyRequest request,
         }
         catch (DrException failure)
         {
-            operation.Warn($"The copy on {Node.Name} could not be stopped. It ends by itself after "
-                + $"{request.TimeLimit}. To stop it now, run there: {plan.Unit.EndCommand}. {failure.Message}");
+            operation.Warn($"The copy on {Node.Name} could not be stopped. It stops by itself after "
+                + $"{request.TimeLimit}. To stop it now, run on that node: {plan.Unit.EndCommand}. {failure.Message}");
         }
     }
 }

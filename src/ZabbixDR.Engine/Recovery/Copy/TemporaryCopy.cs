@@ -78,12 +78,13 @@ internal sealed record TemporaryCopy(
             if (failure is not null && plan.LeftOut.MayExplain(failure))
             {
                 (isFull, isStandby) = (true, plan.IsStandby);
-                operation.Warn($"The copy needs a table that was left out, so it is made again with all: {failure}");
+                operation.Warn($"The copy needs a table that was left out, so it is re-created in full: {failure}");
             }
             else if (failure is not null)
             {
                 (failedStandbys, isStandby) = (failedStandbys + 1, false);
-                operation.Warn($"Another copy is made for {pending[0].Target}. As a standby: {failure}");
+                operation.Warn(
+                    $"Another copy is made for {pending[0].Target}. Using the copy as a standby failed: {failure}");
             }
 
             plan = await PlanAsync(pending, isStandby, isFull, cancellation).ConfigureAwait(false);

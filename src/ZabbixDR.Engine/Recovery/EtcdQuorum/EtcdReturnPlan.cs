@@ -41,7 +41,7 @@ internal static class EtcdReturnPlan
         {
             var refusal = EtcdRepairErrors.EtcdHasQuorum(healthy, sick);
             throw state.Readings.Etcd.Any(one => one.Name == sick.Node && IsHidden(one))
-                ? refusal.WithOnly("Its jump host does not answer, so it may be healthy. Follow Get-DrScenario.")
+                ? refusal.WithOnly("Its jump host does not answer, so the node may be healthy. Follow Get-DrScenario.")
                 : refusal;
         }
 

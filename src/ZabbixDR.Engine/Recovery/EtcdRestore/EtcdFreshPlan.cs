@@ -91,7 +91,7 @@ public static class EtcdFreshPlan
         var users = facts.AreUsersOutdated ? "changes of etcd's users, roles and passwords since the snapshot" : null;
         var losses = string.Join("; ", new[] { leader.Loses, users }.OfType<string>());
         var steps = Steps(deployment, run, seed, members, patronis, first, facts.Programs.Etcd, facts.Programs.Etcdctl);
-        var draft = new PlanDraft("Make etcd a fresh cluster for Patroni", steps)
+        var draft = new PlanDraft("Create a fresh etcd cluster for Patroni", steps)
         {
             Loses = losses.Length > 0 ? losses : null,
             Observed =

@@ -26,7 +26,7 @@ public sealed record EtcdFreshRequest(string? Snapshot, bool Force) : UndoableRe
         EtcdRestoreUndoPlan.MakeAsync(deployment, undone, found, run, cancellation);
 
     internal override PlanOutline Outline(DrPlan plan) =>
-        EtcdOutline.Of(plan, "Make the data of a new cluster", "all keys in etcd but Patroni's configuration");
+        EtcdOutline.Of(plan, "Create the data for a new cluster", "all keys in etcd except Patroni's configuration");
 
     internal override bool CanDropNodes(RunHistory history) => InterruptedRestore.CanDropNodes(history);
 

@@ -15,8 +15,9 @@ internal static class EtcdOutline
         "PostgreSQL's data, and a copy of etcd's old data on each member",
         plan.Steps.OfType<VerifyPrimaryUnchanged>().Any(step => !step.Wrote)
             ? "the database has no primary now, and gets one when etcd is back"
-            : "etcd stops once; PostgreSQL normally runs on, but a load balancer that asks Patroni drops it meanwhile",
-        "also after the run, while the old data is kept")
+            : "etcd stops once; PostgreSQL normally keeps running, "
+                + "but a load balancer that checks Patroni drops it meanwhile",
+        "even after the run, as long as the old data is kept")
     {
         Loses = plan.Loses is null ? loses : $"{plan.Loses}; {loses}",
         Down = (plan.First<FreezePatroni>(), plan.First<ReplacePatroni>()),

@@ -19,10 +19,11 @@ public static class EtcdRestorePlan
 {
     /// <summary>The reason that plans show for stopping all members.</summary>
     internal const string StopTogether =
-        "All members stop before the first starts again: the old cluster and the restored one must not meet.";
+        "All members stop before any is restarted: the old and the restored cluster must not communicate.";
 
     /// <summary>The reason that plans show for starting each member without waiting for it.</summary>
-    internal const string StartTogether = "No start waits for the others: no member is up before a majority is.";
+    internal const string StartTogether =
+        "The members start without waiting for each other: none is ready until a majority is running.";
 
     /// <summary>
     /// Reads the state of the deployment and makes the plan. Refuses a restore that cannot succeed. Changes nothing.

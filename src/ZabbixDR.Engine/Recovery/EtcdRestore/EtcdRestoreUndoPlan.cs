@@ -28,7 +28,7 @@ internal static class EtcdRestoreUndoPlan
     {
         if (!InterruptedRestore.HasMajority(undone))
         {
-            throw RunRefusals.RunNeedsNode(undone.Plan.Id, undone.Dropped, "Get-DrScenario tells how to go on.");
+            throw RunRefusals.RunNeedsNode(undone.Plan.Id, undone.Dropped, "Get-DrScenario shows the next step.");
         }
 
         var looking = undone.Plan.Steps.OfType<SwapMember>().Where(swap => !undone.IsDropped(swap))
@@ -226,7 +226,7 @@ internal static class EtcdRestoreUndoPlan
             lost[0].Node.Name,
             $"Looking for the old data of run {undone.Id}",
             string.Join("; ", found),
-            "An undo is impossible. If the run stopped early, Get-DrScenario tells how to go on. "
+            "The run cannot be rolled back. If the run stopped early, Get-DrScenario shows the next step. "
                 + "Otherwise restore another snapshot with Restore-EtcdSnapshot.");
     }
 

@@ -11,7 +11,7 @@ internal static class OtherClusters
         var others = inSnapshot.Union(live).Where(folder => folder != own).Order(StringComparer.Ordinal).ToList();
         return others.Count == 0
             ? null
-            : $"the present keys of the other Patroni clusters in this etcd ({SafeText.Of(string.Join(", ", others))})."
+            : $"the current keys of the other Patroni clusters in this etcd ({SafeText.Of(string.Join(", ", others))})."
                 + " A primary that finds an old leader key demotes itself. Pause those clusters and stop their Patroni"
                 + " first; afterwards delete their leader and sync keys, and start Patroni on each primary first";
     }

@@ -121,23 +121,23 @@ internal sealed record PatroniAccess(IReadOnlyList<(string Node, EtcdLogin Login
             $"Nothing was changed. {remedy}");
     }
 
-    /// <error>Patroni's etcd user has another password in the snapshot than in Patroni's configuration.</error>
+    /// <error>Patroni's etcd user has a different password in the snapshot than in Patroni's configuration.</error>
     private static DrException SnapshotPasswordDiffers(SnapshotToRestore file, string node, string user) =>
         DrException.Of(
             DrErrorKind.InvalidData,
             node,
             $"Checking Patroni's login in {file.Path}",
-            $"its user {user} has another password than Patroni's configuration, so Patroni could not start",
+            $"its user {user} has a different password than in Patroni's configuration, so Patroni could not start",
             "Nothing was changed. If etcd accepts Patroni now, run Save-EtcdSnapshot. Otherwise set the snapshot's "
                 + "password under etcd3 in Patroni's configuration. Restore-EtcdSnapshot -Fresh keeps Patroni's "
-                + "password if all servers have the same, and the topology logs in as another user.");
+                + "password if it is the same on all servers and the topology logs in as a different user.");
 
-    /// <error>The topology's etcd user has another password in the snapshot than in etcd.password.</error>
+    /// <error>The topology's etcd user has a different password in the snapshot than in etcd.password.</error>
     private static DrException SnapshotRefusesTopologyPassword(SnapshotToRestore file, string user) => DrException.Of(
         DrErrorKind.InvalidData,
         null,
         $"Checking the topology's login in {file.Path}",
-        $"its user {user} has another password than etcd.password, so the run could not log in after the restore",
+        $"its user {user} has a different password than etcd.password, so the run could not log in after the restore",
         "Nothing was changed. Choose a later snapshot (Get-EtcdSnapshot). Or put the snapshot's password into the "
             + "secret that etcd.password names, restore with -Force, and then change the password again.");
 }

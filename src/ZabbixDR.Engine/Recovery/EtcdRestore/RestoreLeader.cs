@@ -72,13 +72,13 @@ internal sealed record RestoreLeader(string Name, NewestData? Measured = null)
             var ahead = patronis.Max(patroni => (patroni.Timeline, patroni.Position));
             var names = patronis.Where(one => (one.Timeline, one.Position) == ahead).Select(one => one.Node.Name);
             return new(names.FirstOrDefault(name => name == (chosen ?? name))
-                ?? throw ServerCannotLead(chosen!, $"all servers run, and {names.First()} has the newest data"));
+                ?? throw ServerCannotLead(chosen!, $"all servers are up, and {names.First()} has the newest data"));
         }
 
         var sources = WalSources.Of(state.Leftovers, state.Keys);
         var newest = NewestData.Among(sources, IsEligible) ?? throw (chosen is null
             ? EtcdRestoreErrors.PostgresUnknown()
-            : ServerCannotLead(chosen, "it has no data of this database that can be read"));
+            : ServerCannotLead(chosen, "it has no readable data of this database"));
         var leader = new RestoreLeader(newest.Server.Name, newest);
 
         // Scripts rely on a restore beside a running standby. If no other server is ahead, Loses names the doubt.

@@ -69,7 +69,7 @@ internal static class SnapshotFit
         if (snapshot.Patroni.FirstOrDefault(scope => scope.Path == folder) is not { } found)
         {
             var others = string.Join(", ", snapshot.Patroni.Select(scope => scope.Path));
-            return $"it holds nothing of Patroni under {folder}" + (others.Length == 0 ? "" : $", but under {others}");
+            return $"it contains no Patroni keys under {folder}" + (others.Length == 0 ? "" : $", only under {others}");
         }
 
         if (found.SystemIdentifier is not { } database)
@@ -87,18 +87,18 @@ internal static class SnapshotFit
     private static DrException SnapshotOfAnotherCluster(EtcdSnapshotCheck snapshot, string reason) => DrException.Of(
         DrErrorKind.InvalidData,
         null,
-        $"Checking that {snapshot.Path} is of this deployment",
+        $"Checking that {snapshot.Path} belongs to this deployment",
         reason,
         "Choose a snapshot of this deployment (Get-EtcdSnapshot; Test-EtcdSnapshot shows Patroni's keys in each). "
             + "With -Force this one is restored anyway, and Patroni will not start on it.");
 
-    /// <error>The snapshot is of a newer etcd than the installed one.</error>
+    /// <error>The snapshot is from a newer etcd version than the installed one.</error>
     private static DrException SnapshotOfNewerEtcd(
         EtcdSnapshotCheck snapshot, string node, Version taken, Version installed) => DrException.Of(
         DrErrorKind.Precondition,
         node,
         $"Checking the version of {snapshot.Path}",
-        $"it is of etcd {taken}, and etcd {installed} does not start on it",
+        $"it is from etcd {taken}, and etcd {installed} cannot start from it",
         $"Choose a snapshot from before the upgrade, or install etcd {taken}. Nothing was changed.");
 
     /// <error>Authentication is off in the snapshot, and the topology has a login.</error>
@@ -107,8 +107,8 @@ internal static class SnapshotFit
         null,
         $"Checking the users in {snapshot.Path}",
         $"authentication is off in it, and the topology logs in as {user}. "
-            + "After the restore, everybody who reaches etcd could use it",
-        "Choose a later snapshot; or give -Force, and turn authentication on again afterwards (etcdctl auth enable).");
+            + "After the restore, anyone who can reach etcd could use it",
+        "Choose a later snapshot; or use -Force, and turn authentication on again afterwards (etcdctl auth enable).");
 
     /// <error>The snapshot lacks the etcd user of the topology.</error>
     private static DrException SnapshotWithoutUser(EtcdSnapshotCheck snapshot, string user) => DrException.Of(

@@ -15,8 +15,8 @@ internal sealed class ClusterRebuild : RebuildLayout
 
     public override string EarlyStart => "Patroni would create a new, empty database";
 
-    public override string IfNotLost => "If a part of the deployment works, rebuild the rest with Restore-DrSite. "
-        + "To recover the database alone, use Restore-PgPointInTime.";
+    public override string IfNotLost => "If part of the deployment still works, rebuild the rest with Restore-DrSite. "
+        + "To recover only the database, use Restore-PgPointInTime.";
 
     public override void Check(DeploymentSession deployment)
     {

@@ -27,7 +27,7 @@ namespace ZabbixDR.Engine.Recovery.Everything;
 public static class ClusterRestorePlan
 {
     private const string IsRecovered = "Its data is recovered, and PostgreSQL was shut down cleanly.";
-    private const string AtDamage = ". If a WAL segment turns out to be damaged, also all from there on";
+    private const string AtDamage = ". If a WAL segment turns out to be damaged, also everything from that segment on";
     private const string NoUndo = "Cannot be undone: new writes are in the new timeline only.";
     private const string BuildsReplica = "Patroni copies the data from the new backup.";
     private const string PrimaryIsUp = "The primary is up. Zabbix does not need to wait for the backup.";
@@ -247,7 +247,7 @@ public static class ClusterRestorePlan
         null,
         "Reading the recovery target",
         "-TargetTime and the end of a backup set are two targets",
-        "Give only one of them. To recover to a time from a certain set, use -BackupSet with -TargetTime.");
+        "Specify only one of them. To recover to a time from a specific set, use -BackupSet with -TargetTime.");
 
     // pgBackRest restores only into an existing, empty directory.
     private static IEnumerable<DrPlanStep> ClearData(

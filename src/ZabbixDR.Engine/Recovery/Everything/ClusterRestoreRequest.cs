@@ -65,7 +65,7 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
                 $"The restored jobs may be older than the settings that keep backups. {GuardKeptBackups.Renewal}");
 
     internal override PlanOutline Outline(DrPlan plan) => new(
-        "the backups; data that the new hosts have is moved aside",
+        "the backups; existing data on the new hosts is moved aside",
         "until Zabbix is active on the restored database",
         PlanOutline.NoRollback)
     {
@@ -145,7 +145,7 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
         if (Time is not null && failure.Cause is ErrorCause.TargetAfterWal)
         {
             var again = new NewAttempt(Command(), null, UndoesFirst: false);
-            return (failure.WithOnly("The WAL ends before the target. A new plan reads where."), again);
+            return (failure.WithOnly("The WAL ends before the target. Rerun to see the last recoverable time."), again);
         }
 
         var restore = plan.Step<RestoreBackupSet>();

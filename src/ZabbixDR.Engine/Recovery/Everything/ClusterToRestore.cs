@@ -138,7 +138,7 @@ internal sealed record ClusterToRestore(
         }
         catch (DrException failure) when (failure.Id is "DataDirectoryUnfit" or "DataRoomMissing")
         {
-            throw failure.With($"If {server.DataDirectory} has only what a failed rebuild has restored, empty it, and "
+            throw failure.With($"If {server.DataDirectory} contains only files from a failed rebuild, empty it, and "
                 + "the folders that it links to. Then repeat the command.");
         }
     }

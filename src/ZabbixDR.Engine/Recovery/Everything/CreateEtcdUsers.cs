@@ -21,7 +21,7 @@ internal sealed record CreateEtcdUsers : RunStep
     {
         Id = "create-etcd-users",
         What = $"Create etcd's {string.Join(" and ", Names(users))}, and turn authentication on",
-        Why = "Without it, everybody who reaches etcd could take the leader role from the primary.",
+        Why = "Without it, anyone who can reach etcd could take the leader role from the primary.",
         Commands =
         [
             .. (users.Roles ?? []).Select(role => SafeText.Of($"(etcd) role add {role.Name}: {role.Grants}")),

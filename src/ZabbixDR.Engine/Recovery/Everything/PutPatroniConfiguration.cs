@@ -26,7 +26,7 @@ internal sealed record PutPatroniConfiguration : RunStep
     public static PutPatroniConfiguration Plan(string member, string key, ConfigurationToKeep settings) => new()
     {
         Id = "put-configuration",
-        What = $"Give etcd Patroni's dynamic configuration from {Path.GetFileName(settings.Source)}",
+        What = $"Load Patroni's dynamic configuration from {Path.GetFileName(settings.Source)} into etcd",
         Why = "The snapshot is newer than the backup set, whose settings Patroni would use otherwise.",
         Commands = [$"(etcd) put {key}"],
         Idempotent = true,
@@ -51,7 +51,7 @@ internal sealed record PutPatroniConfiguration : RunStep
     // The cluster is new, so another value is a later change of the administrator's.
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         await ConfigurationToKeep.ReadAsync(Deployment, Asked, cancellation).ConfigureAwait(false) is null
-            ? StepState.NotDone("etcd has no configuration of Patroni")
+            ? StepState.NotDone("etcd has no Patroni configuration")
             : StepState.Done("etcd has the configuration");
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)

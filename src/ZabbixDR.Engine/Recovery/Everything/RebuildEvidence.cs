@@ -71,7 +71,7 @@ internal sealed record RebuildEvidence(IReadOnlyList<string> Archives, IReadOnly
         }
     }
 
-    /// <error>The services use links, folders or files that the configuration archive does not have.</error>
+    /// <error>The services use links, folders or files that the configuration archive does not contain.</error>
     private static DrException ConfigurationArchiveLacksPaths(ArchiveGaps[] gaps) => DrException.Of(
         DrErrorKind.Precondition,
         gaps.First(one => one.Missing.Count > 0).Node,

@@ -34,7 +34,7 @@ internal sealed record UndeleteObjects : NodeStep
             ],
             Idempotent = true,
             Proof = "The newest version of each object has the content of that time.",
-            Undo = "Not needed: every version with data stays.",
+            Undo = "Not needed: every version that contains data is kept.",
             TimeLimit = TimeSpan.FromMinutes(30),
             Repository = repository.Number,
             Time = time,

@@ -70,7 +70,7 @@ public static class UndeletePlan
         "Choosing the repository for -RepositoryTime",
         buckets == 0 ? "only a repository of type s3 has versions" : $"{buckets} repositories are of type s3",
         buckets == 0
-            ? "For a file system, restore a snapshot of the storage, and leave -RepositoryTime out."
+            ? "For a file system, restore a snapshot of the storage, and omit -RepositoryTime."
             : "Name one with -Repository.");
 
     /// <error>The bucket had no backups at -RepositoryTime.</error>
@@ -80,10 +80,10 @@ public static class UndeletePlan
         var last = catalogue.MaxBy(one => one.Time);
         var remedy = last switch
         {
-            null => "The bucket has no version of it at all: it has no versioning, or this is another path or stanza.",
+            null => "The bucket has no version of it at all: it has no versioning, or the path or stanza is different.",
             { IsMarker: true } => $"It was deleted at {TargetTime.Text(last.Time)}. "
-                + "Give a time after the last backup, and before the deletion began.",
-            _ => $"It was last written at {TargetTime.Text(last.Time)}. Give a later time.",
+                + "Specify a time after the last backup, and before the deletion began.",
+            _ => $"It was last written at {TargetTime.Text(last.Time)}. Specify a later time.",
         };
         return DrException.Of(
             DrErrorKind.NotFound,

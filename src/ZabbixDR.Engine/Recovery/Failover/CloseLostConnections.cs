@@ -29,7 +29,7 @@ internal sealed record CloseLostConnections : NodeStep
             Id = $"close-connections-{node.Name}",
             Node = node.Name,
             What = "Close the connections to the lost servers",
-            Why = "A primary that stops waits for its dead standby until wal_sender_timeout is over (60 s by default).",
+            Why = "A primary that stops waits for its dead standby until wal_sender_timeout expires (60 s by default).",
             Commands = [.. addresses.Select(address => $"ss -K dst {address}")],
             Preparatory = true,
             Idempotent = true,

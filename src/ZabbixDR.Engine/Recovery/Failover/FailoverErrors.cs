@@ -23,8 +23,8 @@ internal static class FailoverErrors
         DrErrorKind.Precondition,
         other.Name,
         Tried(site),
-        $"site {other.Site} is not lost: PostgreSQL there takes writes",
-        $"To move the service while both sites are well, use Invoke-PatroniSwitchover. {NothingChanged}")
+        $"site {other.Site} is not lost: PostgreSQL there accepts writes",
+        $"To move the service while both sites are healthy, use Invoke-PatroniSwitchover. {NothingChanged}")
         .Advising(RepairCmdlets.Switchover);
 
     /// <error>During a failover, a server of another site came back or was promoted, and is the primary.</error>
@@ -43,7 +43,7 @@ internal static class FailoverErrors
         Tried(site),
         "etcd has no quorum, but this server of another site answers. It could become the primary instead",
         "If only etcd is lost, use Repair-EtcdQuorum: Patroni then chooses the right server. "
-            + $"Otherwise switch that host off, and confirm it with -Fenced {other.Site}. "
+            + $"Otherwise power off that host, and confirm it with -Fenced {other.Site}. "
             + NothingChanged);
 
     /// <error>The standby may lack commits. Its promotion needs -Force.</error>
@@ -80,15 +80,15 @@ internal static class FailoverErrors
         "it does not answer, and Patroni is paused. A paused primary that is only cut off keeps accepting writes",
         $"Make sure that it stays off, and confirm this with -Fenced {server}. {NothingChanged}");
 
-    /// <error>Patroni promoted no server in time.</error>
+    /// <error>Patroni did not promote a server in time.</error>
     public static DrException SurvivorNotPromoted(string servers, TimeSpan waited) => DrException.Of(
         DrErrorKind.Precondition,
         null,
         "Waiting for a new primary",
-        $"there is no leader since {waited.TotalSeconds:0} s, and Patroni promotes none of {servers}",
+        $"there has been no leader for {waited.TotalSeconds:0} s, and Patroni has promoted none of {servers}",
         $"If they may lack commits, abandon this run with {RunCommands.Abandon(null)}. "
-            + "Get-DrScenario then says what would be lost, "
-            + $"and has the command with -Force. {WaitForPatroniLeader.WhyNoLeader}");
+            + "Get-DrScenario then shows what would be lost, "
+            + $"and the command with -Force. {WaitForPatroniLeader.WhyNoLeader}");
 
     public static string Tried(string site) => $"Planning the failover to site {site}";
 
@@ -98,5 +98,5 @@ internal static class FailoverErrors
         server,
         Tried(site),
         $"{server} may still accept writes. {reason}",
-        "Get access to it first, or switch it off. Nothing was changed.");
+        "Get access to it first, or power it off. Nothing was changed.");
 }

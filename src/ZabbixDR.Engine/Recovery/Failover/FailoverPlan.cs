@@ -237,7 +237,7 @@ public static class FailoverPlan
             candidate.Obstacle is { Kind: ObstacleKind.NotRunning } down
                 ? $"{next} cannot be promoted yet: {down.Reason}. The run waits for it. {down.Remedy}"
                 : null,
-            candidate.Unfit is { } unfit ? $"Zabbix cannot work on {next} as it is: {unfit}." : null,
+            candidate.Unfit is { } unfit ? $"Zabbix cannot work on {next} in its current state: {unfit}." : null,
         ];
         return warnings.OfType<string>();
     }

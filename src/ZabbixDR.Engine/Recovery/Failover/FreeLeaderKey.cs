@@ -23,7 +23,7 @@ internal sealed record FreeLeaderKey : RunStep
         Why = "All other servers are fenced. Patroni would wait until the key expires (ttl).",
         Commands = [$"(etcd) delete {key}, if its value is unchanged"],
         Idempotent = true,
-        Proof = "The key was deleted, does not exist, or names a server that is left.",
+        Proof = "The key was deleted, does not exist, or names a surviving server.",
         Undo = "Nothing to undo: Patroni writes the key again.",
         TimeLimit = TimeSpan.FromMinutes(1),
         Voter = voter,

@@ -69,7 +69,7 @@ internal sealed record PromoteSurvivor : RunStep
             What = $"Wait until {names} is the primary, and commit there",
             Why = found.IsForced
                 ? "Patroni does not promote a server that may lack commits. You accept the loss with -Force."
-                : "Patroni promotes a server that has all commits by itself.",
+                : "Patroni automatically promotes a server that has all commits.",
             Commands =
             [
                 "(Patroni) GET /patroni",
@@ -98,8 +98,8 @@ internal sealed record PromoteSurvivor : RunStep
     private string Unread => (HasEveryCommit
         ? "The server has every confirmed commit, so the unread archive has none that it lacks. "
         : "The unread archive may have commits that the server lacks: those that were archived, and not streamed. ")
-        + "It may also have a timeline with the number that the server takes now. "
-        + "When the repository is back, Test-DrReadiness recovery.timeline tells.";
+        + "It may also have a timeline with the number that the server is about to use. "
+        + "When the repository is back, check this with Test-DrReadiness recovery.timeline.";
 
     public override IEnumerable<string?> OtherNodes() => [Voter, .. Servers];
 

@@ -25,7 +25,7 @@ internal sealed record RunHook : RunStep
         site,
         run,
         $"Fence site {site} with your own command",
-        "If the lost site came back while the link is cut, there would be a split brain: two primaries.");
+        "If the lost site came back while the network link is down, there would be a split brain: two primaries.");
 
     /// <summary>Redirects the users to a site.</summary>
     public static RunHook? DnsUpdate(HookSettings? hooks, string site, string run) => Plan(
@@ -120,7 +120,7 @@ internal sealed record RunHook : RunStep
             Why = why,
             Commands = [$"(on this machine) {command} {site} {run}"],
             Proof = "The command ends with exit code 0.",
-            Undo = "Your own command knows how to undo it.",
+            Undo = "How to undo it depends on your own command.",
             TimeLimit = TimeSpan.FromMinutes(5),
             Hook = hook,
             Site = site,

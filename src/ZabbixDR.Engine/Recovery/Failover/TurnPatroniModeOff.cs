@@ -45,7 +45,8 @@ internal sealed record TurnPatroniModeOff : NodeStep
         {
             Id = "allow-standbys",
             What = $"Set {SlotsTtl} to 0",
-            Why = "Otherwise Patroni 4 makes no replication slots on a primary that its tags bar: no standby streams.",
+            Why = "Otherwise Patroni 4 creates no replication slots on a primary whose tags forbid promotion, "
+                + "so no standby can stream.",
             Undo = $"Remove {SlotsTtl} with patronictl edit-config once the primary has no such tag.",
         };
 
@@ -89,7 +90,8 @@ internal sealed record TurnPatroniModeOff : NodeStep
         Id = "accept-commits",
         Node = server.Node.Name,
         What = $"Turn {Strict} off if it is on",
-        Why = "No standby is left, so the primary would accept no commit. Until one is back, commits have one copy.",
+        Why = "No standby is left, so the primary would accept no commit. "
+            + "Until one is back, there is only one copy of each commit.",
         Commands = [$"(Patroni) PATCH /config {PatchOf(setting).ToJsonString()}"],
         Idempotent = true,
         Proof = $"Patroni's dynamic configuration in etcd has {setting} off.",

@@ -89,7 +89,7 @@ internal sealed record ArchivedTimeline(int Number, int Repository, string Archi
         node,
         $"Removing timeline {number}",
         $"{found}: its recovery needs timeline {number}",
-        "Only a newer timeline than the cluster's is divergent. Nothing was changed.");
+        "Only a timeline newer than the cluster's can be divergent. Nothing was changed.");
 
     /// <error>Nothing shows that the timeline is divergent. It may be the cluster's own.</error>
     private static DrException TimelineNotProvenForeign(string why, int number) => DrException.Of(
@@ -97,5 +97,5 @@ internal sealed record ArchivedTimeline(int Number, int Repository, string Archi
         null,
         $"Removing timeline {number}",
         $"no server has data that contradicts it, so it may be the cluster's own ({why})",
-        "Start the server that was the primary last, and see Get-DrScenario. Nothing was changed.");
+        "Start the server that was most recently the primary, and check Get-DrScenario. Nothing was changed.");
 }

@@ -46,7 +46,7 @@ internal sealed record RemoveTimeline : NodeStep
     {
         var names = await ListAsync(cancellation).ConfigureAwait(false);
         return names.Count == 0
-            ? StepState.Done("the archive has nothing of it")
+            ? StepState.Done("the archive has none of its files")
             : StepState.NotDone($"the archive has {string.Join(", ", names)}");
     }
 

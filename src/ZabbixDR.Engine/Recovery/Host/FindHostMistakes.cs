@@ -170,7 +170,7 @@ internal sealed class FindHostMistakes(
         {
             var warning = takesAllMatches
                 ? $"These match too, but were deleted before the oldest backup: {HostMistake.List(names)}."
-                : "A wildcard takes only the last deletion. These match too, and stay deleted: "
+                : "A wildcard selects only the last deletion. These match too, and stay deleted: "
                     + $"{HostMistake.List(names)}. To bring them back, repeat the command with -All.";
             messages?.Report(new OperationMessage(IsWarning: true, warning));
         }

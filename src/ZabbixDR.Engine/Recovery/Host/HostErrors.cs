@@ -14,11 +14,11 @@ internal static class HostErrors
         + "Disable the rule first, or undo its change together with the deletions: pipe Find-PgRecoveryTarget with "
         + "-IncludeDiscovery into Undo-ZabbixChange.";
 
-    private const string BackAlready = "It is back already. If it lacks values, add -ValuesOnly.";
+    private const string BackAlready = "It has already been restored. If it lacks values, add -ValuesOnly.";
 
     // After a rename by hand, an agent registers again within minutes, which is sooner than a copy is made.
     private const string StopRegistration =
-        "If autoregistration has created it, add -RenameNewHost instead, or it takes the name again.";
+        "If autoregistration created it, add -RenameNewHost instead; otherwise it will take the name again.";
 
     /// <error>The configuration is back, but not all values of its items are.</error>
     public static DrException ValuesNotRestored(DrException cause) => DrException.Of(
@@ -26,7 +26,7 @@ internal static class HostErrors
         null,
         "Restoring the values",
         cause.Message.Replace(" Nothing was changed.", "", StringComparison.Ordinal),
-        "The configuration is back. Correct the cause, and repeat the command with -ValuesOnly.",
+        "The configuration is back. Fix the cause, and repeat the command with -ValuesOnly.",
         cause);
 
     /// <error>-SkipValues was given together with a parameter that asks for values.</error>
@@ -35,7 +35,7 @@ internal static class HostErrors
         null,
         "Reading the parameters",
         $"-SkipValues leaves out the values that {other} asks for",
-        "Give only one of them. Nothing was changed.");
+        "Specify only one of them. Nothing was changed.");
 
     /// <error>Values were asked for, but Zabbix does not have their host or item.</error>
     public static DrException ValuesWithoutItem(string what) => DrException.Of(
@@ -52,18 +52,18 @@ internal static class HostErrors
         $"Finding the deletion of host {host}",
         "Zabbix's audit log has no deletion of it",
         "Use the technical name of the host, and check its case. If the audit log is off, find the transaction: "
-            + "Find-PgRecoveryTarget -After (Get-Date).AddHours(-2) -Table hosts. Then give its number with "
+            + "Find-PgRecoveryTarget -After (Get-Date).AddHours(-2) -Table hosts. Then specify its ID with "
             + "-TargetXid. Nothing was changed.");
 
-    /// <error>The audit log has the deletion in a compressed chunk, and the WAL does not tell its transaction.</error>
+    /// <error>The audit log has the deletion in a compressed chunk, and the WAL does not show its transaction.</error>
     public static DrException DeletionUnplaced(INode primary, string host, DateTimeOffset time, int candidates)
     {
         var search = $"Find-PgRecoveryTarget -After '{time.AddMinutes(-1):u}' -Before '{time.AddMinutes(10):u}' "
             + "-Table hosts -ArchiveWal";
         var (found, remedy) = candidates == 0
-            ? ("no transaction", "If that was in the last minutes, the primary may not have archived it yet: wait, "
+            ? ("no transaction", "If that was in the last few minutes, the primary may not have archived it yet: wait, "
                 + $"or run {search}. That also warns of missing WAL. Then repeat the command.")
-            : ($"{candidates} transactions", $"List them: {search}. Then give the number with -TargetXid.");
+            : ($"{candidates} transactions", $"List them: {search}. Then specify the ID with -TargetXid.");
         return DrException.Of(
             DrErrorKind.NotFound,
             primary.Name,
@@ -85,7 +85,7 @@ internal static class HostErrors
         $"there is a host with the name {taken}",
         (isBack ? BackAlready : $"If it is a new one, rename it first. {StopRegistration}")
             + " To undo an unlinking of the past 24 hours, name the "
-            + $"template, once the WAL is archived. For an earlier one, give -TargetXid: {FindUnlinking} shows it. "
+            + $"template, once the WAL is archived. For an earlier one, specify -TargetXid: {FindUnlinking} shows it. "
             + "Nothing was changed.");
 
     /// <error>Another host has the technical name of a host that an undo would bring back.</error>
@@ -113,7 +113,7 @@ internal static class HostErrors
         losses.Count == 0
             ? "it deleted no host and unlinked no template"
             : $"it removed only {HostMistake.List(losses.Select(loss => $"{loss}"))}",
-        $"Find the right transaction, and give it with -TargetXid: {FindUnlinking}, or -Table hosts. "
+        $"Find the right transaction, and specify it with -TargetXid: {FindUnlinking}, or -Table hosts. "
             + "Nothing was changed.");
 
     /// <error>The transaction deleted no host and unlinked no template, or all of it is back.</error>
@@ -130,6 +130,6 @@ internal static class HostErrors
         DrErrorKind.Precondition,
         primary.Name,
         "Checking Zabbix's tables",
-        $"{functions} would run with the rights of a superuser",
+        $"{functions} would run with superuser privileges",
         "Remove or disable it, and try again. Nothing was changed.");
 }

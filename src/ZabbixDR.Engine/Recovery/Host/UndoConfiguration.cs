@@ -8,7 +8,7 @@ internal sealed class UndoConfiguration
 {
     private const int MostAttempts = 5;
     private const string ServerNotReloaded =
-        "No Zabbix server could be told to read its configuration. It does so by itself, once in CacheUpdateFrequency. "
+        "No Zabbix server could be told to reload its configuration. It does so itself every CacheUpdateFrequency. "
         + "If the host was deleted less than that time ago, restart the active Zabbix server. Otherwise, problems that "
         + "still exist may not be reported again.";
 

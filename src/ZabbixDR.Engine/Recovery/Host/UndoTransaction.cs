@@ -133,7 +133,7 @@ internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema 
         return (result.Rows, conflicts.Count) switch
         {
             _ when result.Preview is [_, ..] => result,
-            (0, _) => result.With($"Transaction {change.Xid} is undone already. Its configuration was not changed."),
+            (0, _) => result.With($"Transaction {change.Xid} was already undone. Its configuration was not changed."),
             (_, > 0) => result.With($"Later changes that were overwritten: {NameList.Of(conflicts, most: 20)}."),
             _ => result,
         };

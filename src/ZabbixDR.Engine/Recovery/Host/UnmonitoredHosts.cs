@@ -52,8 +52,8 @@ internal static class UnmonitoredHosts
             var left = await Poll.UpTo(s_pause)
                 .UntilAsync(() => SelectAsync(query), names => names is [] || waited.Elapsed > s_patience, cancellation)
                 .ConfigureAwait(false);
-            const string Cure = "Zabbix has given them no proxy of their group. If the group is online, restart the "
-                + "active Zabbix server. Otherwise start its proxies.";
+            const string Cure = "Zabbix has not assigned them a proxy from their group. If the group is online, "
+                + "restart the active Zabbix server. Otherwise start its proxies.";
             Report(left, Cure, isWarning: true);
         }
 

@@ -36,7 +36,7 @@ internal static class WaitForHousekeeper
             var isDeleting = await servers.AnyAsync(IsDeletingAsync, cancellation).ConfigureAwait(false);
             if (isDeleting)
             {
-                progress?.Report(new OperationProgress("Waiting for Zabbix's housekeeper: it deletes values"));
+                progress?.Report(new OperationProgress("Waiting for Zabbix's housekeeper, which is deleting values"));
             }
 
             return !isDeleting;

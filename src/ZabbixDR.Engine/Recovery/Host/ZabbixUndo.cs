@@ -43,8 +43,8 @@ public sealed class ZabbixUndo<T>
         (not null, _, _) or (_, true, _) => null,
         (_, _, 0) => "Nothing came back: the copy has no values that these transactions have affected. Pipe in "
             + "the deletions of the values instead: Find-PgRecoveryTarget -After 1d -Table history*, trends*",
-        (_, _, var found) => $"Nothing came back: production has the {found} values of the copy already, except those "
-            + "that a warning names.",
+        (_, _, var found) => $"Nothing came back: production already has the {found} values of the copy, except those "
+            + "named in a warning.",
     };
 
     /// <summary>Tells what the undo would write. Values are not compared: that needs the large copy.</summary>
@@ -90,7 +90,7 @@ public sealed class ZabbixUndo<T>
         }
         catch (DrException failure) when (HasAddedValues && !DiskGuard.HasStopped(failure))
         {
-            throw failure.With("The values that were committed stay. A repeated command adds the rest.");
+            throw failure.With("The values that were committed stay. Rerun the command to add the rest.");
         }
         finally
         {
@@ -109,7 +109,7 @@ public sealed class ZabbixUndo<T>
         var copy = _configuration?.Copy ?? await _values.DescribeCopyAsync(cancellation).ConfigureAwait(false);
         _plan = await copy.PlanAsync(cancellation).ConfigureAwait(false);
         var values = _source.Options.SkipsValues
-            ? "left out; -ValuesOnly brings them later"
+            ? "left out; -ValuesOnly restores them later"
             : $"afterwards, if any are missing: a copy of up to {ByteSize.ToText(_plan.Path.Set.DatabaseSize)}";
         var isSecond = _configuration is not null && (mayHaveValues || _values.IsNeeded);
         var writesValues = _values.IsNeeded || (isSecond && !_source.Options.SkipsValues);

@@ -42,12 +42,12 @@ internal static class OnlyServer
     private static DrException NodeRequired(DrTopology topology) => DrException.Saying(
         DrErrorKind.InvalidInput, $"{topology.Name} is a single PostgreSQL server: name the lost host with -Node.");
 
-    /// <error>Restore-DrSite needs the database of a single server, and that does not run or is lost.</error>
+    /// <error>Restore-DrSite needs the database of a single server, but it is not running or is lost.</error>
     private static DrException DatabaseNotServing(string node, string found) => DrException.Of(
         DrErrorKind.Precondition,
         node,
         "Preparing to rebuild nodes on new hosts",
         $"PostgreSQL there {found}",
         "Nothing was changed. If the database host was lost, rebuild it from the backups with Restore-DrCluster. "
-            + "Otherwise Get-DrScenario says how to start PostgreSQL.");
+            + "Otherwise Get-DrScenario shows how to start PostgreSQL.");
 }

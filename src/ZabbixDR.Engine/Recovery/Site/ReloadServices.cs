@@ -44,7 +44,7 @@ internal sealed record ReloadServices : NodeStep
             Commands =
                 [.. units.Select(unit => $"systemctl reload {unit}").Concat(hasPostgres ? ["pg_ctl reload"] : [])],
             Idempotent = true,
-            Proof = "The mark exists that is written once all of them have succeeded.",
+            Proof = "The marker file exists. It is written once all of them have succeeded.",
             Undo = "Not needed.",
             TimeLimit = TimeSpan.FromMinutes(15),
             Run = run,
@@ -57,7 +57,7 @@ internal sealed record ReloadServices : NodeStep
         {
             Id = $"restart-zabbix-{node.Name}",
             What = $"Restart {string.Join(", ", units)}",
-            Why = "Zabbix reads addresses only at its start. With the old ones, it would not follow the next failover.",
+            Why = "Zabbix reads addresses only at startup. With the old ones, it would not follow the next failover.",
             Commands = [.. units.Select(unit => $"systemctl restart {unit}")],
             Destructive = true,
             Restarts = true,
@@ -90,7 +90,7 @@ internal sealed record ReloadServices : NodeStep
         }
 
         var failures = ReadAtNextStart
-            .Select(path => $"Patroni takes etcd's addresses from {path} only at its start, so restart it when you can")
+            .Select(path => $"Patroni takes etcd's addresses from {path} only at startup, so restart it when you can")
             .ToList();
         foreach (var (name, command) in commands)
         {

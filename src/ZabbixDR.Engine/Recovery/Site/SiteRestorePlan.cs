@@ -24,10 +24,11 @@ namespace ZabbixDR.Engine.Recovery.Site;
 /// </summary>
 public static class SiteRestorePlan
 {
-    private const string NotYet = "Its package may have started it: with other settings, and on data of its own.";
+    private const string NotYet = "Its package may have started it with different settings and its own data.";
     private const string FilesStay = "Not needed: the old files are kept beside the new ones.";
     private const string PatroniBuilds = "Patroni copies the data from a backup or from the primary.";
-    private const string ZabbixFollows = "The database runs. If another server is active, it becomes a standby.";
+    private const string ZabbixFollows =
+        "The database is running. If another server is active, this one becomes a standby.";
 
     /// <summary>
     /// Checks the hosts and what is left of the deployment, and makes the plan. Refuses a rebuild that cannot succeed.

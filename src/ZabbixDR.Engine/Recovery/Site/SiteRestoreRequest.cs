@@ -32,7 +32,7 @@ public sealed record SiteRestoreRequest(IReadOnlyDictionary<string, string> Arch
     internal override IEnumerable<string> ToDo(DrPlan plan) => RebuildNotices.AfterMove(plan);
 
     internal override PlanOutline Outline(DrPlan plan) => new(
-        "files and data that the new hosts have: they are moved aside",
+        "existing files and data on the new hosts: they are moved aside",
         DowntimeOf(plan),
         PlanOutline.NoRollback)
     {

@@ -34,7 +34,7 @@ internal sealed record MoveZabbixServer : RunStep
     {
         Id = "move-zabbix",
         What = $"Make a Zabbix server at site {site} the active one",
-        Why = "It should run beside its database. A standby takes over only when the active server stops.",
+        Why = "It should run at the same site as its database. A standby takes over only when the active server stops.",
         Commands = [$"(on the node of the active server) {PauseText}"],
         Proof = $"The database names a server at site {site} as the active one, or no server there is ready.",
         Undo = "Run Invoke-DrSwitchback with the other site.",
@@ -64,7 +64,7 @@ internal sealed record MoveZabbixServer : RunStep
             null => StepState.NotDone("no Zabbix server is active"),
             var active when IsHere(active) => StepState.Done($"{NameOf(active)} is active"),
             var active when CanMove(active, nodes) => StepState.NotDone($"{NameOf(active)} is active"),
-            _ when nodes.Any(IsReconnecting) => StepState.NotDone($"the server at site {Site} does not report"),
+            _ when nodes.Any(IsReconnecting) => StepState.NotDone($"the server at site {Site} is not reporting"),
             var active => StepState.Done(
                 $"{NameOf(active)} stays active: no server at site {Site} is ready to take over"),
         };

@@ -14,7 +14,7 @@ internal sealed record RevertSyncMode : NodeStep
     {
         Id = "revert-sync-mode",
         Node = primary,
-        What = "Set Patroni's synchronous mode back to what it was",
+        What = "Restore Patroni's original synchronous mode",
         Why = "Only the switchover needed every standby to be synchronous.",
         Commands = [$"(Patroni) PATCH /config {mode.Original}"],
         Idempotent = true,

@@ -37,7 +37,7 @@ internal sealed record SwitchPrimary : NodeStep
         Node = switchover.LeaderNode,
         What = $"{(mode is null ? "Switch" : "Make every standby synchronous, and switch")} the primary "
             + $"from {switchover.Leader} to {switchover.Candidate}",
-        Why = "A synchronous standby has every commit, so nothing is lost. No server accepts writes for some seconds.",
+        Why = "A synchronous standby has every commit, so nothing is lost. No server accepts writes for a few seconds.",
         Commands =
         [
             .. mode is null ? Array.Empty<string>() : [$"(Patroni) PATCH /config {mode.Patch}"],
@@ -101,8 +101,8 @@ internal sealed record SwitchPrimary : NodeStep
             // Patroni may still be switching over, and then needs the mode.
             messages?.Report(new OperationMessage(
                 IsWarning: true,
-                "Every standby stays synchronous until Resume-DrRun has continued. If you abandon the run, set that "
-                    + $"back: {SyncMode.RevertCommand()}"));
+                "Every standby stays synchronous until you continue with Resume-DrRun. If you abandon the run, "
+                    + $"revert that setting: {SyncMode.RevertCommand()}"));
             throw;
         }
 

@@ -167,7 +167,7 @@ public static class SwitchbackPlan
         var remedy = barred is [var tagged, ..]
             ? $"Remove nosync, sync_priority or nostream from its tags. Or run Invoke-PatroniSwitchover {tagged} (it "
                 + $"loses commits if the standby disconnects), and then Invoke-DrSwitchback {site} to move Zabbix."
-            : "Get-PgReplicationStatus must show a standby there as Streaming. Get-DrScenario tells how to get one.";
+            : "Get-PgReplicationStatus must show a standby there as Streaming. Get-DrScenario shows how to get one.";
         return DrException.Of(
             DrErrorKind.Precondition,
             null,
@@ -182,14 +182,14 @@ public static class SwitchbackPlan
         DrErrorKind.Precondition,
         standby.Node,
         "Checking the standby's lag",
-        $"it has to replay {ByteSize.ToText(standby.ReplayLagBytes!.Value)} before it can take writes",
-        "Nothing was changed. Wait until Get-PgReplicationStatus shows less.");
+        $"it has to replay {ByteSize.ToText(standby.ReplayLagBytes!.Value)} before it can accept writes",
+        "Nothing was changed. Wait until Get-PgReplicationStatus shows less lag.");
 
     /// <error>The primary does not archive its WAL, so the failback is refused.</error>
     private static DrException ArchivingFails(INode primary, string site) => DrException.Of(
         DrErrorKind.Precondition,
         primary.Name,
         $"Failing back to site {site}",
-        "the primary does not archive its WAL, and would wait for that when it stops",
+        "the primary does not archive its WAL, and would wait for archiving when it stops",
         "Nothing was changed. Find the cause with Debug-DrDeployment.");
 }

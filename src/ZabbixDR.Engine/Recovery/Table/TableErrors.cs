@@ -17,8 +17,8 @@ internal static class TableErrors
         DrErrorKind.Precondition,
         primary.Name,
         $"Restoring {request.FullName}",
-        "there is a table, or something else, with this name",
-        "Give the restored table another name with -NewName. Then compare the two, and take over what is missing. "
+        "a table or another object with this name already exists",
+        "Give the restored table another name with -NewName. Then compare the two, and copy over what is missing. "
             + NothingChanged);
 
     /// <error>The database does not have the table's schema.</error>
@@ -27,7 +27,7 @@ internal static class TableErrors
         primary.Name,
         $"Restoring {request.FullName}",
         $"there is no schema {SqlText.Identifier(request.Schema)}",
-        "Create the schema first. If a dot is a part of the table's name, put the name in double quotes: "
+        "Create the schema first. If a dot is part of the table's name, put the name in double quotes: "
             + $"{PowerShellText.Quote(request.WithoutSchema.Table)}. {NothingChanged}");
 
     /// <error>The name of the table or its schema is longer than 63 bytes.</error>
@@ -36,7 +36,7 @@ internal static class TableErrors
         null,
         $"Reading the name {name}",
         "it is longer than 63 bytes, which is PostgreSQL's limit",
-        $"Give the name as PostgreSQL shows it, or a shorter -NewName. {NothingChanged}");
+        $"Specify the name as PostgreSQL shows it, or a shorter -NewName. {NothingChanged}");
 
     /// <error>The database did not have the table at the target.</error>
     public static DrException TableMissing(INode copy, TableRequest request) => DrException.Of(
@@ -44,13 +44,13 @@ internal static class TableErrors
         copy.Name,
         $"Finding {request.Quote(request.OldName)} in the copy",
         "the database did not have this table at the target time",
-        $"Check the name, also its case and schema, and the target. {NothingChanged}");
+        $"Check the name, including its case and schema, and the target. {NothingChanged}");
 
     /// <error>The table cannot be restored on its own.</error>
     public static DrException TableUnfit(INode node, TableRequest request, string problem) => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,
-        $"Checking whether {request.Table} can be restored alone",
+        $"Checking whether {request.Table} can be restored on its own",
         problem,
         $"{ByHand} {NothingChanged}");
 
@@ -59,8 +59,8 @@ internal static class TableErrors
         DrErrorKind.Precondition,
         node.Name,
         $"Checking whether {request.Table} can be restored by a superuser",
-        $"the table, or one that a foreign key connects it with, uses {functions}. "
-            + "A superuser must not run that for the owner of the table",
+        $"the table, or one linked to it by a foreign key, uses {functions}. "
+            + "A superuser must not run that code on behalf of the table's owner",
         $"{ByHand} Load the dump as the owner of the table. {NothingChanged}");
 
     /// <error>The primary or a standby has too little disk space for the table and its WAL.</error>
@@ -69,5 +69,5 @@ internal static class TableErrors
         null,
         "Checking the free space for the table",
         string.Join("; ", lacking),
-        $"Free some space there. {NothingChanged}").For(lacking[0].Node);
+        $"Free disk space there. {NothingChanged}").For(lacking[0].Node);
 }

@@ -13,8 +13,8 @@ internal sealed class TableLoad(DatabaseCopy database, TableRequest request, Tab
     private const string ShortWaits = "\nSET lock_timeout = '10s';\n";
 
     private const string PoliciesMissing =
-        "The hypertable is back without compression, and without its jobs of TimescaleDB. Restart the active Zabbix "
-        + "server: it sets up the compression of its tables again. Add your own policies again yourself.";
+        "The hypertable is back without compression, and without its TimescaleDB jobs. Restart the active Zabbix "
+        + "server: it sets up the compression of its tables again. Re-create your own policies manually.";
 
     private static readonly string s_convert = OwnerFunctions.ReadWith("convert-table.sql");
     private static readonly string s_finish = OwnerFunctions.ReadWith("finish-table.sql");

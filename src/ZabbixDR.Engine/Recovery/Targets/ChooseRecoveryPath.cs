@@ -17,7 +17,8 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
 {
     private const string OtherTimeline = "To recover to another timeline anyway, specify it with -TargetTimeline.";
     private const string ByPosition = "-TargetXid and -TargetLsn do not depend on a clock.";
-    private const string BeforeUpgrade = "they are of another database, as from before a major upgrade of PostgreSQL";
+    private const string BeforeUpgrade =
+        "they belong to another database, for example from before a major upgrade of PostgreSQL";
     private readonly IReadOnlyList<PgRecoveryWindow> _followed = Follow(windows, search);
 
     /// <summary>The windows that may be used, the best first.</summary>
@@ -54,7 +55,7 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
     public RecoveryVerdict NotInWal() => OrKeptEnd(Refused(
         $"it is not in the archived WAL that follows the backup sets, since {Text(_followed.Min(one => one.From))}"
             + (windows.Windows.Any(IsOfEarlierDatabase) ? $"; older sets were not searched: {BeforeUpgrade}" : ""),
-        "If it was committed in the last minutes, the primary may not have archived it yet: wait, or run "
+        "If it was committed in the last few minutes, the primary may not have archived it yet: wait, or run "
             + "Find-PgRecoveryTarget -After 5m -ArchiveWal. Get-PgRecoveryWindow shows what the archive has."));
 
     /// <summary>
@@ -142,8 +143,8 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         if (meant.Count > 0 && meant.TrueForAll(IsOfEarlierDatabase))
         {
             var named = meant.SelectMany(SetsOf).FirstOrDefault(set => set.Label == search.Set);
-            var version = named is null ? "" : $"; {named.Label} is of PostgreSQL {named.DatabaseVersion}";
-            return Refused($"no backup set fits the cluster: {BeforeUpgrade}{version}", RemedyAfterUpgrade);
+            var version = named is null ? "" : $"; {named.Label} is from PostgreSQL {named.DatabaseVersion}";
+            return Refused($"no backup set matches the cluster: {BeforeUpgrade}{version}", RemedyAfterUpgrade);
         }
 
         others.RemoveAll(IsOfEarlierDatabase);
@@ -244,7 +245,7 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         var remedy = before switch
         {
             { Hole: not null } => search.GapRemedy,
-            not null when search.NewHost is not null => "Leave -TargetTime out: all that is archived is earlier.",
+            not null when search.NewHost is not null => "Omit -TargetTime: everything in the archive is earlier.",
             _ => null,
         };
         return elsewhere.Count == 0

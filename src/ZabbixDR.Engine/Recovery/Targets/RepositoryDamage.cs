@@ -78,15 +78,15 @@ internal sealed partial record RepositoryDamage(string Finding, PgBackRestBackup
         var full = folder is null ? failed.Set!.Split('_')[0] : null;
         var before = followed.Where(window => segment is not null && window.Hole == segment.Name)
             .FirstOrDefault(window => window.Repository == failed.Repository);
-        var whole = before is null ? "" : $"The data before that segment is whole up to {Edge(before)}. ";
+        var whole = before is null ? "" : $"The data before that segment is intact up to {Edge(before)}. ";
         if ((later.Find(set => !Needs(set, full)) ?? later.FirstOrDefault()) is { } other)
         {
-            return new($"{whole}{Name(other)} reaches as far.", other, null);
+            return new($"{whole}{Name(other)} reaches the same point.", other, null);
         }
 
         var rest = sets is []
-            ? "No other backup set or repository reaches as far. Get-PgRecoveryWindow shows what they reach."
-            : $"Unless they have failed too, these reach as far: {NameList.Of(sets.Select(Name), 3)}.";
+            ? "No other backup set or repository reaches the same point. Get-PgRecoveryWindow shows what they reach."
+            : $"Unless they have failed too, these reach the same point: {NameList.Of(sets.Select(Name), 3)}.";
         return new(whole + rest, null, segment is { IsDamaged: true } ? before : null);
 
         bool Needs(PgBackRestBackup set, string? label) => set.Repository == failed.Repository

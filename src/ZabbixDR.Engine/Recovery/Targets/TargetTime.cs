@@ -74,11 +74,11 @@ public static class TargetTime
 
         if (zone.IsAmbiguousTime(clock))
         {
-            throw TargetTimeAmbiguous(text, timeZone, "it exists twice, because the clocks are set back");
+            throw TargetTimeAmbiguous(text, timeZone, "it occurs twice, because the clocks are set back");
         }
 
         return zone.IsInvalidTime(clock)
-            ? throw TargetTimeAmbiguous(text, timeZone, "it does not exist, because the clocks are set forward over it")
+            ? throw TargetTimeAmbiguous(text, timeZone, "it does not exist, because the clocks skip forward over it")
             : zone.GetUtcOffset(clock);
     }
 
@@ -106,7 +106,7 @@ public static class TargetTime
         "the management host does not know that name",
         "Specify a name such as UTC or Europe/Berlin, or the time with its offset.");
 
-    /// <error>The time exists twice or not at all in the time zone, since the clocks change.</error>
+    /// <error>The time occurs twice or not at all in the time zone, since the clocks change.</error>
     private static DrException TargetTimeAmbiguous(string text, string timeZone, string why) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

@@ -49,8 +49,8 @@ internal sealed class VerifyPath(
         {
             return RecoveryVerdict.Ambiguous(
                 $"the timelines {chosen.Timeline} and {left.Timeline} both reach this time",
-                $"For the history that the cluster had at last, add -TargetTimeline {chosen.Timeline}. For what a "
-                + $"recovery or a failover had given up, add -TargetTimeline {left.Timeline}.");
+                $"For the cluster's latest timeline, add -TargetTimeline {chosen.Timeline}. For the one that a "
+                + $"recovery or a failover abandoned, add -TargetTimeline {left.Timeline}.");
         }
 
         return !isUndone ? null : RecoveryVerdict.Ambiguous(

@@ -56,7 +56,7 @@ internal sealed partial record WrittenTime(DateTime Clock, string? Zone)
 
     private static string WhyNoForm(string text) => text switch
     {
-        _ when BackupLabel().IsMatch(text) => "it is the label of a backup set, which -BackupSet takes",
+        _ when BackupLabel().IsMatch(text) => "it is the label of a backup set, which belongs in -BackupSet",
         _ when OnlyDate().IsMatch(text) => "it has no time of day",
         _ when OnlyTime().IsMatch(text) => "it has no date",
         _ when Relative().IsMatch(text) =>

@@ -34,13 +34,13 @@ internal static partial class WrittenZone
     {
         if (Offsets().Match(text) is not { Success: true } match)
         {
-            return text is ['+' or '-', ..] ? throw new FormatException($"{text} is no offset") : null;
+            return text is ['+' or '-', ..] ? throw new FormatException($"{text} is not a valid offset") : null;
         }
 
         var offset = new TimeSpan(Number("hours"), Number("minutes"), 0);
         if (offset > TimeSpan.FromHours(14) || Number("minutes") > 59)
         {
-            throw new FormatException($"{text} is no offset");
+            throw new FormatException($"{text} is not a valid offset");
         }
 
         if (match.Groups["utc"].Success && offset != TimeSpan.Zero)

@@ -120,7 +120,9 @@ public static class UnblockPlan
         var cleanUp = status is null && block.Data is { Run.Plan.Request: RecoveryRequest recovery } data
             ? recovery.CleanUp(data, node, run)
             : [];
-        var why = rules.Leads(block) ? "No server accepts writes, and this one is to lead." : "Its run has ended.";
+        var why = rules.Leads(block)
+            ? "No server accepts writes, and this one is to become the leader."
+            : "Its run has ended.";
         return [.. cleanUp, UnfenceUnit.Plan(node, block.Unit, why)];
     }
 
@@ -129,18 +131,18 @@ public static class UnblockPlan
         DrErrorKind.NotFound,
         null,
         Tried,
-        "no service is blocked on these nodes, as far as they answer",
-        "Get-DrScenario tells why a service does not run.");
+        "no service is blocked on these nodes, as far as they could be reached",
+        "Get-DrScenario shows why a service is not running.");
 
-    /// <error>The start of each blocked service could lose data, or cause a split brain.</error>
+    /// <error>Starting any of the blocked services could lose data, or cause a split brain.</error>
     private static DrException BlockNeeded(IEnumerable<string> reasons) => DrException.Of(
         DrErrorKind.Precondition,
         null,
         Tried,
         string.Join("; ", reasons),
-        "Nothing was changed. Get-DrScenario names the next command.");
+        "Nothing was changed. Get-DrScenario shows the next command.");
 
-    /// <error>-Force chooses the server that leads, so it needs exactly one node.</error>
+    /// <error>-Force chooses which server becomes the leader, so it needs exactly one node.</error>
     private static DrException ForceNeedsNode() => DrException.Of(
-        DrErrorKind.InvalidInput, null, Tried, "-Force chooses the server that leads", "Name that one with -Node.");
+        DrErrorKind.InvalidInput, null, Tried, "-Force chooses the new leader", "Name that server with -Node.");
 }

@@ -18,7 +18,7 @@ public sealed record UnblockRequest(IReadOnlyList<string> Nodes, IReadOnlyList<s
 
     internal override PlanOutline Outline(DrPlan plan) => new(
         "the data from before the blocking run. What that run has restored and never used is deleted or moved aside",
-        "none: no service that works is stopped",
+        "none: no working service is stopped",
         PlanOutline.NoRollback);
 
     // The run does not wait for the services, so it sees neither the end of the outage nor the loss.

@@ -31,7 +31,7 @@ public sealed class UndeletePlanTests
     public void A_time_without_backups_is_refused_with_the_reason()
     {
         Assert.Contains("it has no versioning", Refused());
-        Assert.Contains("Give a later time", Refused(Version(Catalog, 1, "new")));
+        Assert.Contains("Specify a later time", Refused(Version(Catalog, 1, "new")));
         Assert.Contains("before the deletion began", Refused(Version(Catalog, -1, null), Version(Catalog, -2, "old")));
 
         static string Refused(params List<ObjectVersion> listing)

@@ -79,7 +79,7 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         Assert.Contains(wildcard.Warnings, text => text.Contains("stay deleted: once01.", StringComparison.Ordinal));
         Assert.StartsWith("HostNameTaken,", taken.SingleError.FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.StartsWith("ValuesWithoutItem,", early.SingleError.FullyQualifiedErrorId, StringComparison.Ordinal);
-        Assert.Contains("back already", repeated.Exception.Message, StringComparison.Ordinal);
+        Assert.Contains("already been restored", repeated.Exception.Message, StringComparison.Ordinal);
         Assert.Equal($"once01\nonce02\nonce01-new-{newcomer[0]}", names);
         Assert.Equal([(found[1].Xid, 0L), (found[0].Xid, 1L)], undone.Select(one => (one.Transaction, one.Values)));
         Assert.Single(await recorder.ReadAsync(), call => call.EndsWith(" restore", StringComparison.Ordinal));
@@ -234,7 +234,7 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         Assert.InRange(committed, Rows - 50_000, Rows - 1);
         Assert.Equal((committed, committed), (partial.Values, partial.ValuesAdded));
         Assert.DoesNotContain("INSERT", failed.SingleError.Exception.Message, StringComparison.Ordinal);
-        Assert.Contains("A repeated command adds", failed.SingleError.Exception.Message, StringComparison.Ordinal);
+        Assert.Contains("Rerun the command to add", failed.SingleError.Exception.Message, StringComparison.Ordinal);
 
         await QueryAsync("ALTER TABLE history_uint DROP CONSTRAINT late");
         await small.LeaveAsync(_leader, 15);

@@ -292,7 +292,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
             Lab.TopologyFile);
         AssertRefused(
             "SnapshotOfAnotherCluster",
-            "holds nothing of Patroni under /elsewhere/zabbix-cluster, but under /service/zabbix-cluster",
+            "contains no Patroni keys under /elsewhere/zabbix-cluster, only under /service/zabbix-cluster",
             _snapshot,
             _fixture.TopologyWith("  namespace: /service", "  namespace: /elsewhere/"));
         AssertRefused(
@@ -423,7 +423,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
 
         Assert.Equal("StepFailed", failed.FullyQualifiedErrorId.Split(',')[0]);
         Assert.Contains(
-            $"{standby} takes writes; the plan makes {leader} the leader. Roll the run back",
+            $"{standby} accepts writes; the plan makes {leader} the leader. Roll the run back",
             failed.Exception.ToString(),
             StringComparison.Ordinal);
         Assert.Equal(

@@ -167,7 +167,7 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
 
             var found = run.As<PgWalTransaction>();
             output.WriteLine(string.Join('\n', found));
-            Assert.Contains(run.Warnings, text => text.Contains("audit log is switched off", StringComparison.Ordinal));
+            Assert.Contains(run.Warnings, text => text.Contains("audit log is disabled", StringComparison.Ordinal));
             var schema = Lab.Plan.Generation.ZabbixSchema;
             Assert.Null(found.Single(one => one.Changes is [var first, ..] && first.Table == $"{schema}.hosts").User);
             var cleanups = found.Where(one => one.Changes is [{ Table: var only }]

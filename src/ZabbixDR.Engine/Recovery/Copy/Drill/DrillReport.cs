@@ -150,8 +150,8 @@ internal sealed record DrillReport(DrillScript Script, CopyOutput Output, UnitRe
         UnitState.TimedOut => "the drill exceeded its time limit",
         UnitState.Exited when !string.IsNullOrWhiteSpace(error) => Last(error),
         UnitState.Exited => $"the drill's script ended with exit code {End.ExitCode}",
-        UnitState.Killed => $"signal {End.Signal} ended the drill's script",
-        _ => $"the drill was stopped from outside ({End.State})",
+        UnitState.Killed => $"the drill's script was killed by signal {End.Signal}",
+        _ => $"the drill was stopped externally ({End.State})",
     };
 
     private DrCheck Check(PgDrillSubject subject, CheckStatus status, string finding) => new()

@@ -158,7 +158,7 @@ public sealed class RunDrill
         {
             // pgBackRest has verified each file of the restore, so the damage is older than the backup.
             [{ Id: "drill.amcheck" }] =>
-                "The backup was restored, so the database in use may have the same damage: run pg_amcheck on the "
+                "The backup was restored, so the live database may have the same damage: run pg_amcheck on the "
                 + "primary, and Test-DrReadiness cluster.collation. REINDEX the damaged indexes, and take a full "
                 + "backup. If the primary is undamaged, compare glibc and ICU there and on the drill's node.",
             _ => RemedyFor(ProgramErrorOf(checks)),
@@ -188,7 +188,7 @@ public sealed class RunDrill
         catch (DrException)
         {
             Warn(messages, $"The drill continues on {Node.Name} as unit {_script.Unit.Name}, and removes its files "
-                + $"at its end. To stop it now, run: {_script.Unit.EndCommand}");
+                + $"when it finishes. To stop it now, run: {_script.Unit.EndCommand}");
             throw;
         }
     }
@@ -226,7 +226,7 @@ public sealed class RunDrill
         }
         catch (DrException failure)
         {
-            Warn(messages, $"Test-DrReadiness will not know of this drill. {failure.Message}");
+            Warn(messages, $"Test-DrReadiness will have no record of this drill. {failure.Message}");
         }
     }
 

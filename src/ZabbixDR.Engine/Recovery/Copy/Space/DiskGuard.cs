@@ -176,14 +176,14 @@ internal sealed class DiskGuard(
         null,
         "Checking the disk space for the missing values",
         string.Join("; ", lacking),
-        "Free or add disk space there. A repeated command adds only the values that are still missing.")
+        "Free or add disk space there. Rerunning the command adds only the values that are still missing.")
         .For(lacking[0].Node);
 
-    /// <error>Restoring values was stopped, because the archiver does not keep up with their WAL.</error>
+    /// <error>Restoring values was stopped, because the archiver cannot keep up with their WAL.</error>
     private static DrException ArchiverTooSlow(ServerDisks primary) => DrException.Of(
         DrErrorKind.Busy,
         primary.Node,
         "Waiting for the archiver",
-        $"{ByteSize.ToText(primary.Backlog)} of WAL is not archived, and that has not decreased for a minute",
-        "Test-DrReadiness checks the archiving. A repeated command adds only the values that are still missing.");
+        $"{ByteSize.ToText(primary.Backlog)} of WAL is not archived, and this backlog has not shrunk for a minute",
+        "Test-DrReadiness checks the archiving. Rerunning the command adds only the values that are still missing.");
 }

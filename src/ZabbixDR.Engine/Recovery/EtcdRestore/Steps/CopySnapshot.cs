@@ -22,7 +22,7 @@ internal sealed record CopySnapshot : CopyToMember
         Preparatory = true,
         Idempotent = true,
         Proof = $"The copy's SHA-256 is {snapshot.Sha256}.",
-        Undo = "The run deletes the copy at the end. It may also stay.",
+        Undo = "The run deletes the copy at the end. It is also safe to keep.",
         TimeLimit = s_least + TimeSpan.FromSeconds(snapshot.Size >> 20),
         File = snapshot.Path,
         Sha256 = snapshot.Sha256,

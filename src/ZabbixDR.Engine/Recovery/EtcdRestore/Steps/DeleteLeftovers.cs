@@ -15,7 +15,7 @@ internal sealed record DeleteLeftovers : DeleteWorkFiles
             Id = $"clear-{member.Node.Name}",
             Node = member.Node.Name,
             What = $"Delete the snapshot's copy and {member.NewPath}, which was never in use",
-            Why = $"They belong to run {undone}. Its unit {unit} is stopped first if it still runs.",
+            Why = $"They belong to run {undone}. Its unit {unit} is stopped first if it is still running.",
             Commands = [$"systemctl stop {unit}.service", AsOwner.Remove(member.CopyPath, member.NewPath).Title!],
             Idempotent = true,
             Proof = "Neither exists.",

@@ -20,7 +20,8 @@ internal record DeleteWorkFiles : NodeStep
         Id = $"clean-up-{member.Node.Name}",
         Node = member.Node.Name,
         What = $"Delete the snapshot's copy and {member.NewPath}, which is empty now",
-        Why = $"They belong to this run. {member.AsidePath} stays: delete it by hand when you no longer need an undo.",
+        Why = $"They belong to this run. {member.AsidePath} stays: "
+            + "delete it by hand once you no longer need to roll back.",
         Commands = [AsOwner.Remove(member.CopyPath, member.NewPath).Title!],
         Idempotent = true,
         Proof = "Neither exists.",
@@ -43,7 +44,7 @@ internal record DeleteWorkFiles : NodeStep
         var copy = await NodeFiles.StatAsync(Seen, Copy, cancellation).ConfigureAwait(false);
         var left = copy ?? await NodeFiles.StatAsync(Seen, New, cancellation).ConfigureAwait(false);
         return left is null
-            ? StepState.Done("nothing of the run is left there")
+            ? StepState.Done("the run has left nothing there")
             : StepState.NotDone($"{left.Path} exists");
     }
 

@@ -32,13 +32,14 @@ internal sealed record FreezePatroni : NodeStep, IAffectsHealthCheck
     {
         Id = $"freeze-{patroni.Node.Name}",
         Node = patroni.Node.Name,
-        What = "Freeze Patroni, and fence it. PostgreSQL continues, but a load balancer that asks Patroni drops it",
-        Why = "Patroni's login to etcd names a raft index that the restored cluster has not reached: "
+        What = "Freeze Patroni, and fence it. PostgreSQL keeps running, "
+            + "but a load balancer that checks Patroni drops it",
+        Why = "Patroni's login to etcd refers to a raft index that the restored cluster has not reached: "
             + "Patroni would hang, and PostgreSQL would be demoted. "
             + "An old leader key must not change the primary either, not even after a reboot of the node.",
         Commands = [.. UnitFence.SetCommands(patroni.Unit), Freeze(patroni.Unit).ToString()],
         Idempotent = true,
-        Proof = "systemd has read the fence, and Patroni's main process is frozen (state T) or does not run.",
+        Proof = "systemd has read the fence, and Patroni's main process is frozen (state T) or not running.",
         Undo = $"rm {UnitFence.PathFor(patroni.Unit)} "
             + $"&& systemctl daemon-reload && systemctl kill --signal=CONT --kill-who=main {patroni.Unit}",
         TimeLimit = TimeSpan.FromMinutes(1),
@@ -50,7 +51,7 @@ internal sealed record FreezePatroni : NodeStep, IAffectsHealthCheck
     public override IEnumerable<string?> OtherNodes() => [First];
 
     public override string Caution() =>
-        "Patroni is frozen until etcd is back, and answers no health check. A load balancer that asks it, such as "
+        "Patroni is frozen until etcd is back, and answers no health check. A load balancer that checks it, such as "
         + "HAProxy on /primary, drops the primary meanwhile: Zabbix then has no database. Direct connections continue. "
         + "But if the primary runs in failsafe mode now, it may stop when its standbys no longer answer.";
 
@@ -68,7 +69,7 @@ internal sealed record FreezePatroni : NodeStep, IAffectsHealthCheck
         {
             { IsFrozen: true } => StepState.Done($"process {report.MainPid} is frozen"),
             { IsDown: true } => StepState.Done($"{Unit} is {report.ActiveState}"),
-            _ => StepState.NotDone($"process {report.MainPid} runs"),
+            _ => StepState.NotDone($"process {report.MainPid} is running"),
         };
     }
 
@@ -104,7 +105,7 @@ internal sealed record FreezePatroni : NodeStep, IAffectsHealthCheck
         var server = await ServerState.ReadAsync(Deployment.Postgres, Seen, cancellation).ConfigureAwait(false);
         if (server.IsWritable)
         {
-            throw EtcdRestoreErrors.PrimaryMoved(First, $"{Node} takes writes");
+            throw EtcdRestoreErrors.PrimaryMoved(First, $"{Node} accepts writes");
         }
     }
 

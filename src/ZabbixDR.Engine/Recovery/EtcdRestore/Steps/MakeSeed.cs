@@ -70,9 +70,9 @@ internal sealed record MakeSeed : NodeStep
         {
             Id = "make-seed",
             Node = member.Node.Name,
-            What = $"Make the new cluster's first data as {member.CopyPath}: "
+            What = $"Create the new cluster's initial data as {member.CopyPath}: "
                 + $"{users}, and Patroni's keys initialize and config",
-            Why = "A temporary etcd makes it, which only root and its own user can reach. "
+            Why = "It is created by a temporary etcd that only root and its own user can reach. "
                 + "So the new cluster requires a login from the start. "
                 + "Patroni's configuration stays the same. Patroni writes its other keys again.",
             Commands = [.. Describe(member, seed, restore, etcd)],
@@ -81,7 +81,7 @@ internal sealed record MakeSeed : NodeStep
             Proof = source is null
                 ? $"{member.CopyPath} exists. It is complete once it exists."
                 : $"{member.CopyPath} exists, and is not the snapshot any more. It is replaced as a whole, at the end.",
-            Undo = "The run deletes the file at the end. It may also stay.",
+            Undo = "The run deletes the file at the end. It is also safe to keep.",
             TimeLimit = s_least + TimeSpan.FromSeconds((source?.Size ?? 0) >> 20),
             Copy = member.CopyPath,
             Work = member.NewPath,

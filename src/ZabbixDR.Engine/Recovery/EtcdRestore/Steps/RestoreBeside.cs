@@ -52,14 +52,14 @@ internal sealed record RestoreBeside : UnitStep
         {
             Id = $"restore-{member.Node.Name}",
             Node = member.Node.Name,
-            What = $"Restore the snapshot into {member.NewPath}, beside the data in use",
+            What = $"Restore the snapshot into {member.NewPath}, next to the live data",
             Why = "An error here occurs before anything stops. "
                 + $"The new cluster token keeps members of the old cluster out. {revisions}",
             Commands = [$"(as {member.Config.User}) {ShellQuoting.Quote(tool)}"],
             Preparatory = true,
             Idempotent = true,
             Proof = $"{member.NewPath}/complete exists. It is written last.",
-            Undo = "The run deletes the restored data at the end. It may also stay.",
+            Undo = "The run deletes the restored data at the end. It is also safe to keep.",
             TimeLimit = TimeSpan.FromMinutes(10) + TimeSpan.FromSeconds(snapshot.Size >> 20),
             Run = run,
             New = member.NewPath,
@@ -72,7 +72,7 @@ internal sealed record RestoreBeside : UnitStep
     {
         if (await NodeFiles.StatAsync(Seen, Mark, cancellation, user: null).ConfigureAwait(false) is not null)
         {
-            return StepState.Done("the restored data is in place already");
+            return StepState.Done("the restored data is already in place");
         }
 
         return await NodeFiles.StatAsync(Seen, $"{New}/complete", cancellation).ConfigureAwait(false) is null
@@ -113,7 +113,7 @@ internal sealed record RestoreBeside : UnitStep
         return DrException.Of(
             DrErrorKind.Remote,
             Node,
-            "Restoring the snapshot beside the data in use",
+            "Restoring the snapshot next to the live data",
             $"{end.State}{exitCode}: {(said.Length > MostSaid ? said[^MostSaid..] : said)}",
             "Nothing was stopped, and nothing in use was changed.");
     }

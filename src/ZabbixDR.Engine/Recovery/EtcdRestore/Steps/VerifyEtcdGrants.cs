@@ -16,7 +16,7 @@ internal sealed record VerifyEtcdGrants : RunStep
     {
         Id = "verify-grants",
         What = "Verify the permissions of etcd's users and roles",
-        Why = "They are all that a fresh cluster takes over from the old one, besides Patroni's configuration.",
+        Why = "They are all that a fresh cluster inherits from the old one, besides Patroni's configuration.",
         Commands = ["(etcd) user list, user get, role list, role get"],
         Idempotent = true,
         Proof = $"They are: {string.Join("; ", grants.DefaultIfEmpty("none"))}.",

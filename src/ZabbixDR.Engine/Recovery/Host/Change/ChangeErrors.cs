@@ -10,10 +10,10 @@ internal static class ChangeErrors
     /// <summary>The warning for one of several transactions: those of a user include the logins.</summary>
     public static string LeftOut(ZabbixChange change) => $"Transaction {change.Xid} is left out: {WhyLeftOut(change)}.";
 
-    /// <error>A field that the change set was changed again since.</error>
+    /// <error>A field that was set by the change has been changed again since.</error>
     public static DrException ChangeConflicts(uint transaction, IEnumerable<string> conflicts) => Of(
         transaction,
-        $"these were changed again since: {NameList.Of(conflicts, MostNames)}",
+        $"these have been changed again since: {NameList.Of(conflicts, MostNames)}",
         "Undo the later change first, or overwrite it with -Force.");
 
     /// <error>A later change uses what the change added, or has taken a name that would come back.</error>

@@ -68,7 +68,7 @@ internal sealed class DescribeChanges(ZabbixWriter writer, UndoOptions options, 
 
         var change = one.Change with { DeletedRows = one.Target.Found?.Deleted ?? 0 };
         var refusal = ChangeErrors.ChangeWithoutConfiguration(change);
-        refusal = options.SkipsValues ? refusal.With("If it deleted values, leave out -SkipValues.") : refusal;
+        refusal = options.SkipsValues ? refusal.With("If it deleted values, omit -SkipValues.") : refusal;
         var warning = transactions > 1 ? ChangeErrors.LeftOut(change) : throw refusal;
         messages?.Report(new OperationMessage(IsWarning: true, warning));
         return true;

@@ -43,7 +43,7 @@ internal static class UndoWarnings
     {
         if (LeavesPeriod(parts))
         {
-            yield return "the housekeeper deletes values again that are older than their storage period";
+            yield return "the housekeeper deletes the values again if they are older than their storage period";
         }
         else if (parts.Any(part => part.Mistake is ZabbixChange { ChangesStoragePeriod: true })
             && !parts.Any(part => part.IsOfHousekeeper))

@@ -78,8 +78,8 @@ internal sealed record ZabbixChange : IMistake
             List<string> lines = [.. Groups.Select(group => $"{group.Key.Verb} {Objects(group)}")];
             return lines.Count switch
             {
-                0 => ["set back what it deleted or changed; the audit log does not say what that is"],
-                > MostLines => [.. lines.Take(MostLines), "and what went with these"],
+                0 => ["revert what it deleted or changed; the audit log does not say what that is"],
+                > MostLines => [.. lines.Take(MostLines), "and related objects"],
                 _ => lines,
             };
         }
@@ -101,7 +101,7 @@ internal sealed record ZabbixChange : IMistake
     {
         var unlogged = changes.Where(change => change.Entries.Count == 0 || change.Unexplained.Any())
             .GroupBy(change => NameList.Of(change.Unexplained, MostNames), change => $"{change.Xid}")
-            .Select(same => $"set back {(same.Key is "" ? "rows" : $"rows of {same.Key}")} that the audit log does "
+            .Select(same => $"revert {(same.Key is "" ? "rows" : $"rows of {same.Key}")} that the audit log does "
                 + $"not explain (transaction {NameList.Of(same, MostNames)})");
         var logged = changes.SelectMany(change => change.Groups.Select((group, index) => (Group: group, Index: index)))
             .GroupBy(one => one.Group.Key)
@@ -162,12 +162,12 @@ internal sealed record ZabbixChange : IMistake
         (_, [("status" or "users_status", "0" or "1") field])
             when one.Entry.Resource is not (ZabbixAuditResource.Sla or ZabbixAuditResource.Module) =>
             field.Old == "0" ? "enable" : "disable",
-        (_, []) => "set back",
+        (_, []) => "revert",
 
         // Zabbix logs an unlinking only as this change of what was inherited.
         (_, var fields) when fields.Exists(field => field is ("templateid", not (null or "0"))) =>
             "restore the template link of",
-        (_, var fields) => $"set back {NameList.Of(fields.Select(field => field.Name).Distinct(), most: 4)} of",
+        (_, var fields) => $"revert {NameList.Of(fields.Select(field => field.Name).Distinct(), most: 4)} of",
     };
 
     private static string? AccessOf(DetailedAuditEntry one)
@@ -177,7 +177,8 @@ internal sealed record ZabbixChange : IMistake
         {
             (ZabbixAuditAction.Delete, ZabbixAuditResource.User or ZabbixAuditResource.ApiToken) => "",
             (ZabbixAuditAction.Update, ZabbixAuditResource.User) when Has("passwd") => "the old password of ",
-            (ZabbixAuditAction.Update, ZabbixAuditResource.User) when Has("usrgrps", "roleid") => "the old rights of ",
+            (ZabbixAuditAction.Update, ZabbixAuditResource.User) when Has("usrgrps", "roleid") =>
+                "the old permissions of ",
             (ZabbixAuditAction.Update, ZabbixAuditResource.ApiToken)
                 when Has("token", "expires_at") || fields.Contains(("status", "0")) => "the old ",
             (ZabbixAuditAction.Update, ZabbixAuditResource.UserGroup) when fields.Contains(("users_status", "0")) =>

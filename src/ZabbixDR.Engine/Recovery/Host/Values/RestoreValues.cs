@@ -141,7 +141,8 @@ internal sealed class RestoreValues(UndoSource source, IReadOnlyList<UndoPart> p
         var names = string.Join(", ", tables.Select(table => table.Name));
         return failure is null
             ? []
-            : [$"The number of values is unknown: Values leaves out {names}, which have lost none. {failure.Finding}."];
+            : [$"The number of values is unknown: the Values property does not count {names}, "
+                + $"which lost no values. {failure.Finding}."];
     }
 
     private sealed record Reading(UndoPart Part, CopyStop Stop, List<string> Tables, int Offset = 0);

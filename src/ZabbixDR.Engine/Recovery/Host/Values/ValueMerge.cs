@@ -95,7 +95,7 @@ internal sealed class ValueMerge(CopyTransaction transaction, ZabbixSchema schem
         var answer = (await transaction.AskAsync<Answer>(message, cancellation).ConfigureAwait(false))[^1];
         if (answer.Holders is { } holders && _holders.Add(holders))
         {
-            var text = $"The values wait for a lock on {table.Name}, which {holders} holds. The copy is kept.";
+            var text = $"The values are waiting for a lock on {table.Name}, held by {holders}. The copy is kept.";
             Operation?.Messages?.Report(new OperationMessage(IsWarning: false, text) { IsNotice = true });
         }
 

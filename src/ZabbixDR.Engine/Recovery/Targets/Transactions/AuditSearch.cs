@@ -84,7 +84,7 @@ internal sealed class AuditSearch(
         Warn(discovery.Doubt(results));
         if (_related.Except(results.SelectMany(one => one.Audit).Select(Unplaced)).Any() && !search.IncludeDiscovery)
         {
-            Warn("An LLD rule was changed, and discovery then deleted objects that fit its prototypes. To get both, "
+            Warn("An LLD rule was changed, and discovery then deleted objects that match its prototypes. To get both, "
                 + "add -IncludeDiscovery.");
         }
 

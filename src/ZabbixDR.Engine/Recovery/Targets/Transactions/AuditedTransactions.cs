@@ -43,14 +43,14 @@ internal static class AuditedTransactions
     {
         if (isOff)
         {
-            return "Zabbix's audit log is switched off, so users and names are unknown for changes since then.";
+            return "Zabbix's audit log is disabled, so users and names are unknown for changes since then.";
         }
 
         var silent = transactions.Count(one =>
             one.Audit.Count == 0 && (tables.Logged(one) > 0 || tables.Deleted(one, "hosts") > 0));
         return silent == 0
             ? null
-            : "Zabbix's audit log has no entry for some changes. It was switched off then, the entries are gone, or "
+            : "Zabbix's audit log has no entry for some changes. It was disabled at the time, the entries are gone, or "
                 + $"the change was made with SQL. Transactions without user and names: {silent}.";
     }
 

@@ -65,8 +65,8 @@ internal sealed class DiscoveryDeletions(ZabbixTables tables)
             .SelectMany(same => same).Distinct().Select(xid => $"{xid}").ToList();
         return doubtful.Count == 0
             ? null
-            : "These transactions deleted equally many discovered objects at the same time, so their names may be "
-                + $"swapped: {NameList.Of(doubtful, most: 10)}.";
+            : "These transactions deleted the same number of discovered objects at the same time, so their names may "
+                + $"be swapped: {NameList.Of(doubtful, most: 10)}.";
     }
 
     private List<(uint Xid, ZabbixAuditEntry Entry)> Assign(List<ZabbixAuditEntry> set, List<PgWalTransaction> open)

@@ -42,6 +42,8 @@ internal static class SwitchWalSegment
         await primary.RunAsync(change.ToObserving(), line => segment += line, cancellation).ConfigureAwait(false);
         var isArchived = await WalArchiver.WaitAsync(deployment.Postgres, primary, segment, s_limit, cancellation)
             .ConfigureAwait(false);
-        return isArchived ? null : $"{segment} still waits on {primary.Name}: Debug-DrDeployment finds the cause.";
+        return isArchived
+            ? null
+            : $"{segment} is still waiting to be archived on {primary.Name}: Debug-DrDeployment finds the cause.";
     }
 }

@@ -13,20 +13,20 @@ public sealed class ZabbixChangeTests
     [Theory]
     [InlineData(Host, """{"host.status":["update","1","0"]}""", "enable host a", null)]
     [InlineData(Item, """{"item.status":["update","0","1"]}""", "disable item a", null)]
-    [InlineData(Sla, """{"sla.status":["update","0","1"]}""", "set back status of SLA a", null)]
+    [InlineData(Sla, """{"sla.status":["update","0","1"]}""", "revert status of SLA a", null)]
     [InlineData(Host, """{"host.tags[7]":["delete"],"host.tags[8].tag":["add","x"],"host.name":["update","b","a"]}""",
-        "set back tags, name of host a", null)]
+        "revert tags, name of host a", null)]
     [InlineData(Housekeeping, """{"housekeeping.hk_history":["update","1d","31d"]}""",
-        "set back hk_history of the housekeeping settings", null)]
+        "revert hk_history of the housekeeping settings", null)]
     [InlineData(User, """{"user.passwd":["update","******","******"]}""",
-        "set back passwd of user a", "the old password of user a")]
+        "revert passwd of user a", "the old password of user a")]
     [InlineData(ApiToken, """{"token.status":["update","1","0"]}""", "enable API token a", "the old API token a")]
     [InlineData(UserGroup, """{"usergroup.users_status":["update","1","0"]}""",
         "enable user group a", "the logins of user group a")]
     [InlineData(Item, """{"item.templateid":["update","0","50692"],"item.valuemapid":["update","0","1483"]}""",
         "restore the template link of item a", null)]
-    [InlineData(Host, "", "set back host a", null)]
-    [InlineData(Host, "[1]", "set back host a", null)]
+    [InlineData(Host, "", "revert host a", null)]
+    [InlineData(Host, "[1]", "revert host a", null)]
     public void An_update_is_described_by_its_fields(
         ZabbixAuditResource resource, string details, string action, string? access)
     {
@@ -73,8 +73,8 @@ public sealed class ZabbixChangeTests
 
         var lines = ZabbixChange.ActionsOf([.. deletions, update]).ToList();
 
-        Assert.Equal("set back rows of host_tag that the audit log does not explain (transaction 8)", lines[0]);
-        Assert.Equal(("set back host group g", 9), (lines[1], lines.Count));
+        Assert.Equal("revert rows of host_tag that the audit log does not explain (transaction 8)", lines[0]);
+        Assert.Equal(("revert host group g", 9), (lines[1], lines.Count));
     }
 
     private static DetailedAuditEntry Entry(
