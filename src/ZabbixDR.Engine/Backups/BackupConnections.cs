@@ -41,7 +41,7 @@ internal static class BackupConnections
 
         foreach (var (server, failure, _) in dead)
         {
-            var text = $"pgBackRest on {node.Name} does not reach {server.Host}, and may try for minutes: {failure}.";
+            var text = $"pgBackRest on {node.Name} cannot reach {server.Host}, and may retry for minutes: {failure}.";
             messages?.Report(new(IsWarning: true, $"{text} {PgBackRestErrors.ConnectionRemedy(failure!)}"));
         }
 

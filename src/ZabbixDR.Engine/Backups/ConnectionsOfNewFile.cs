@@ -33,7 +33,7 @@ internal sealed class ConnectionsOfNewFile(DeploymentSession deployment, INode n
 
             foreach (var (server, failure, _) in failed.Where(one => one.IsBroken))
             {
-                deployment.Notices.Add($"pgBackRest on {node.Name} does not reach {server.Host}: {failure}. "
+                deployment.Notices.Add($"pgBackRest on {node.Name} cannot reach {server.Host}: {failure}. "
                     + PgBackRestErrors.ConnectionRemedy(failure!));
             }
         }
@@ -76,5 +76,5 @@ internal sealed class ConnectionsOfNewFile(DeploymentSession deployment, INode n
     private DrException Refusal(INode from, ServerConnection failed) => PgBackRestErrors
         .ServerConnectionFailed(
             node.Name, $"Connecting from {from.Name} to {failed.Server.Host} with the new file", failed.Failure!)
-        .With("The file in use works, and stays. Correct the topology file, or install the new one with -Force.");
+        .With("The current file works and is kept. Correct the topology file, or install the new one with -Force.");
 }

@@ -26,7 +26,7 @@ public static class CreateRestorePoint
         var archiver = await deployment.Postgres.GetArchiverAsync(primary, cancellation).ConfigureAwait(false);
         if (archiver.ArchiveMode == PgArchiveMode.Off)
         {
-            throw RestorePointNotArchived(primary, name, "archive_mode is off, so it was not made");
+            throw RestorePointNotArchived(primary, name, "archive_mode is off, so it was not created");
         }
 
         var changing = await deployment.Nodes.ChangingAsync(primary, permit, cancellation).ConfigureAwait(false);
@@ -42,7 +42,7 @@ public static class CreateRestorePoint
         if (!await WalArchiver.WaitAsync(deployment.Postgres, primary, said[^1], limit, cancellation)
             .ConfigureAwait(false))
         {
-            throw RestorePointNotArchived(primary, name, $"it was made, and {said[^1]} is not archived yet");
+            throw RestorePointNotArchived(primary, name, $"it was created, but {said[^1]} is not archived yet");
         }
 
         return new PgRestorePoint
@@ -54,7 +54,7 @@ public static class CreateRestorePoint
         };
     }
 
-    /// <error>A restore point cannot be recovered to, because its WAL is not archived.</error>
+    /// <error>Recovery to a restore point is not possible, because its WAL is not archived.</error>
     private static DrException RestorePointNotArchived(INode primary, string name, string why) => DrException.Of(
         DrErrorKind.Precondition,
         primary.Name,

@@ -145,7 +145,7 @@ public sealed class ExpireBackups
     }
 
     /// <summary>The error for a set of another stanza.</summary>
-    /// <error>The backup set belongs to another stanza than that of the deployment.</error>
+    /// <error>The backup set does not belong to the stanza of the deployment.</error>
     public static DrException StanzaDiffers(PgBackRestBackup set, string stanza, string action) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -179,7 +179,7 @@ public sealed class ExpireBackups
         var retention = _expiries.FirstOrDefault(one => one.Plan?.Repository == set.Repository)?.Request.Retention;
         var reason = (_request.Label, retention) switch
         {
-            ({ } label, _) when set.Label != label => $": it builds on {label}",
+            ({ } label, _) when set.Label != label => $": it depends on {label}",
             (_, not null) => $": it is beyond the retention of {retention.SetsText}, and not kept",
             _ => "",
         };
@@ -245,7 +245,7 @@ public sealed class ExpireBackups
         _node.Name,
         Title,
         $"the sets to remove changed after the confirmation (now: {Named(now)}); nothing was removed",
-        "Another process is working on the repository. Try again.");
+        "Another process is using the repository. Try again.");
 
     /// <error>It could not be verified that pgBackRest removed exactly the listed sets.</error>
     private DrException ExpiryUnproven(List<(int, string)> gone, IReadOnlyList<DrException> failures) =>
@@ -255,7 +255,8 @@ public sealed class ExpireBackups
             Title,
             failures.Count > 0
                 ? $"not everything could be read afterwards: {failures[0].Message}"
-                : $"pgBackRest should have removed {Named(Keys(_expiries))}, and by info it removed {Named(gone)}",
+                : $"pgBackRest should have removed {Named(Keys(_expiries))}, "
+                + $"but pgbackrest info shows that it removed {Named(gone)}",
             "Check the repositories with Get-PgBackRestBackup and Test-PgBackRestRepository.");
 
     private static string Named(IReadOnlyList<(int Repository, string Label)> sets) => sets.Count == 0

@@ -172,7 +172,7 @@ public sealed class InitializeStanza
     internal static string RemedyForOtherDatabase(PgBackRestStanza other, int version) =>
         "If the server replaces that database, as after a second attempt at pg_upgrade, run Initialize-PgBackRestStanza"
         + $" -Upgrade{(NeedsForce(other, version) ? " -Force" : "")} (pgbackrest stanza-upgrade), and take a full "
-        + "backup. The older backups then expire by the retention. If the stanza belongs to another cluster, use "
+        + "backup. The older backups then expire under the retention. If the stanza belongs to another cluster, use "
         + "another stanza or another repository path.";
 
     private void RequireFit(bool force)
@@ -201,7 +201,7 @@ public sealed class InitializeStanza
             DrErrorKind.Precondition,
             node.Name,
             $"Comparing pg1-path of stanza {stanza} in {file} with the running server",
-            $"pg1-path is {configured}, and the server's data_directory is {actual}",
+            $"pg1-path is {configured}, but the server's data_directory is {actual}",
             "Correct postgres.dataDirectory in the topology file if it is wrong. "
             + "Then run Install-PgBackRestConfiguration.")
             .Advising(RepairCmdlets.InstallConfiguration);
@@ -222,7 +222,7 @@ public sealed class InitializeStanza
         DrErrorKind.Precondition,
         Leader.Name,
         $"Comparing the stanza {stanza.Name} in repository {stanza.Repository} with the running server",
-        $"the stanza is of PostgreSQL {stanza.PostgresVersion}, and the server's version is {_place.Version}",
+        $"the stanza is for PostgreSQL {stanza.PostgresVersion}, but the server's version is {_place.Version}",
         "After a major upgrade, run Initialize-PgBackRestStanza -Upgrade on the upgraded cluster, "
         + "then take a full backup. If there was no upgrade, the stanza belongs to another cluster.")
         .Advising(RepairCmdlets.InitializeStanza);
@@ -236,7 +236,7 @@ public sealed class InitializeStanza
             DrErrorKind.InvalidData,
             Leader.Name,
             $"Reading back the stanza {Name}",
-            $"the topology has the repositories {expected}, and info lists the stanza in {found}",
+            $"the topology has the repositories {expected}, but pgbackrest info lists the stanza in {found}",
             "Compare the node's configuration with the topology: Test-PgBackRestConfiguration.");
     }
 }

@@ -324,8 +324,8 @@ public sealed class InstallPgBackRestConfiguration
             DrErrorKind.Precondition,
             node.Name,
             "Preparing pgBackRest's configuration",
-            $"repository {repository.Number} has the type {type} on the node, and {repository.Type.OptionValue()} by "
-            + "the topology. Archiving would stop, and its backups would be out of reach",
+            $"repository {repository.Number} has the type {type} on the node, but {repository.Type.OptionValue()} in "
+            + "the topology. Archiving would stop, and its backups would be inaccessible",
             $"{HostOptions.TypeRemedy($"repo{repository.Number}-type", type)} Nothing was changed.");
 
     /// <error>The node's own configuration does not say how to reach a repository on Azure, GCS or SFTP.</error>
@@ -344,7 +344,7 @@ public sealed class InstallPgBackRestConfiguration
             DrErrorKind.Precondition,
             node.Name,
             "Preparing pgBackRest's configuration",
-            $"{path} sets [{entry.Section}] {entry.Name} to another value than the topology, "
+            $"{path} sets [{entry.Section}] {entry.Name} to a value that differs from the topology, "
             + "and the main file cannot override it",
             $"Change it there to {entry}, remove it there, or correct {entry.Key} in the topology file. "
             + "Nothing was changed.");
@@ -353,7 +353,7 @@ public sealed class InstallPgBackRestConfiguration
     private DrException ConfigurationNotTaken(DrException failure) => DrException.Of(
         DrErrorKind.Precondition,
         Node.Name,
-        $"Reading the new {Path} in its final place",
+        $"Reading the new {Path} in its final location",
         failure.Message,
         "The old file was restored. Remove the options that are also set elsewhere.",
         failure);
@@ -365,7 +365,7 @@ public sealed class InstallPgBackRestConfiguration
         $"Reading repository {trial.Number} with the new configuration before it is installed",
         $"the passphrase or the keys of the topology do not open it ({trial.Failure!.Message})",
         "Give the passphrase that the repository was created with (a new one needs a new repository), "
-        + "and keys that the object store accepts. With others, no backup in it could be read.");
+        + "and keys that the object store accepts. Otherwise no backup in it can be read.");
 
     /// <error>A repository could not be read with the new configuration.</error>
     private DrException RepositoryUnproven(DrException failure) => DrException.Of(
@@ -373,6 +373,6 @@ public sealed class InstallPgBackRestConfiguration
         Node.Name,
         "Reading the repositories with the new configuration before it is installed",
         failure.Message,
-        "Correct the topology or the connection to the repository. -Force installs the file all the same.",
+        "Correct the topology or the connection to the repository. -Force installs the file anyway.",
         failure);
 }

@@ -72,7 +72,7 @@ public static class JudgeStanza
         DrErrorKind.Precondition,
         stanza.Leader.Name,
         $"Comparing pg1-port of stanza {stanza.Name} in {stanza.Configuration.Path} with the running server",
-        $"pg1-port is {configured}, and the server listens on {actual}",
+        $"pg1-port is {configured}, but the server listens on {actual}",
         "Run Install-PgBackRestConfiguration.")
         .Advising(RepairCmdlets.InstallConfiguration);
 
@@ -107,7 +107,7 @@ public static class JudgeStanza
             DrErrorKind.InvalidData,
             stanza.Leader.Name,
             $"Looking for the primary's last archived WAL in repository {repository}",
-            $"PostgreSQL reports {expected} as archived, and the last segment in the repository is {last ?? "none"}",
-            "archive_command writes to another place. "
+            $"PostgreSQL reports {expected} as archived, but the last segment in the repository is {last ?? "none"}",
+            "archive_command writes to a different location. "
             + "Compare it with Get-PgArchiverStatus and Test-PgBackRestConfiguration.");
 }

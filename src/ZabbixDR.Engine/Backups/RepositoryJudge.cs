@@ -37,7 +37,7 @@ internal sealed class RepositoryJudge(
         + "Keep the older sets from expiring until it is complete.";
     private const string RecoverFirst = "No primary was found, so keep every backup set and the servers' data. "
         + "Get-PgRecoveryWindow shows the backups and WAL that are left, and Get-DrScenario the next step. "
-        + "Take a full backup once a primary runs.";
+        + "Take a full backup once a primary is running.";
 
     private readonly Dictionary<string, PgWaitingWal> _waiting =
         (waiting ?? []).ToDictionary(file => file.Name, StringComparer.Ordinal);
@@ -106,7 +106,7 @@ internal sealed class RepositoryJudge(
             {
                 File = $"backup/{stanza}/{label}",
                 State = PgBackRestFileState.Found,
-                Consequence = $"No recovery chooses this set by itself. Restore-PgPointInTime -BackupSet {label} "
+                Consequence = $"No recovery selects this set automatically. Restore-PgPointInTime -BackupSet {label} "
                     + "restores it with the damage that the database had then.",
                 Remediation = $"Get-PgBackRestBackup -Label {label} lists the files. "
                     + "Repair those relations, then take a full backup.",
@@ -139,7 +139,7 @@ internal sealed class RepositoryJudge(
                 File = $"backup/{stanza}/{stray}",
                 State = PgBackRestFileState.Stray,
                 Consequence = "It cannot be restored by its label, and it takes up space.",
-                Remediation = "It may be expiring right now. If it stays, run pgbackrest expire.",
+                Remediation = "It may be expiring right now. If it remains, run pgbackrest expire.",
             };
         }
     }
@@ -170,7 +170,7 @@ internal sealed class RepositoryJudge(
             File = $"backup/{stanza}/{label}/{file}",
             Files = 1,
             State = state,
-            Consequence = $"{label} can still be restored with the other of the two files. Without that, it is lost.",
+            Consequence = $"{label} can still be restored from the other file. If that one is lost too, so is the set.",
             Remediation = "Copy the other file over it, on the repository's host, or take a new full backup.",
         };
 
@@ -273,14 +273,14 @@ internal sealed class RepositoryJudge(
             PgBackRestFileState.Uploading => check with
             {
                 Status = CheckStatus.Warn,
-                Finding = $"{what}, but being written now",
+                Finding = $"{what}, but currently being written",
                 Remediation = "Check again when it is complete.",
             },
             _ => check with
             {
                 Status = CheckStatus.Warn,
                 Finding = $"{what}; the primary still has it and will archive it",
-                Remediation = "Find out why archiving does not proceed: Get-PgArchiverStatus, PostgreSQL's log. "
+                Remediation = "Find out why archiving is stalled: Get-PgArchiverStatus, PostgreSQL's log. "
                     + "Do not stop or replace the primary until it is archived.",
             },
         };
@@ -295,7 +295,7 @@ internal sealed class RepositoryJudge(
         }
 
         var oldest = late.Min(file => file.Since).UtcDateTime;
-        var finding = $"{late.Count} files on the primary wait to be archived, the oldest since {oldest:u}";
+        var finding = $"{late.Count} files on the primary are waiting to be archived, the oldest since {oldest:u}";
         return
         [
             Check(WalId, CheckStatus.Fail, finding) with
@@ -304,8 +304,8 @@ internal sealed class RepositoryJudge(
                 Files = late.Count,
                 State = PgBackRestFileState.Late,
                 Consequence = "If the primary is lost now, everything written since then is lost too.",
-                Remediation = "Find out why archiving does not proceed: Get-PgArchiverStatus, PostgreSQL's log on the "
-                    + "primary, the space and the permissions of the repository.",
+                Remediation = "Find out why archiving is stalled: Get-PgArchiverStatus, PostgreSQL's log on the "
+                    + "primary, the disk space and the permissions of the repository.",
             },
         ];
     }

@@ -165,14 +165,14 @@ public sealed class TakeBackup
         foreach (var failure in _concurrent.Unknown)
         {
             messages?.Report(new OperationMessage(
-                true, $"It is unknown whether another pgBackRest works on the stanza: {failure.Message}"));
+                true, $"It is unknown whether another pgBackRest is using the stanza: {failure.Message}"));
         }
 
         var primary = _primary.Node.Name;
         foreach (var failure in _primary.Unknown)
         {
             messages?.Report(new OperationMessage(
-                true, $"It is unknown whether another server than {primary} accepts writes: {failure.Message}"));
+                true, $"It is unknown whether a server other than {primary} accepts writes: {failure.Message}"));
         }
 
         var space = _space is null ? "It is unknown whether there is enough space for the set." : $"Space: {_space}.";
@@ -208,7 +208,7 @@ public sealed class TakeBackup
             if (KeepSoundSets.Why(content.Backups, expiries) is { } why)
             {
                 messages?.Report(new OperationMessage(
-                    true, $"Nothing was expired: {why}. The repository keeps more sets than the retention asks for."));
+                    true, $"Nothing was expired: {why}. The repository keeps more sets than the retention requires."));
                 return;
             }
 
@@ -224,13 +224,13 @@ public sealed class TakeBackup
         }
     }
 
-    /// <error>The new backup set is of another database than the cluster's.</error>
+    /// <error>The new backup set does not belong to the cluster's database.</error>
     private DrException OtherDatabaseBackedUp(PgBackRestBackup backup) => DrException.Of(
         DrErrorKind.InvalidData,
         Node.Name,
         $"Backing up stanza {Stanza}",
-        $"the set {backup.Label} is of the database {backup.SystemIdentifier}, "
-        + $"and the cluster's database is {_primary.SystemIdentifier}",
+        $"the set {backup.Label} belongs to the database {backup.SystemIdentifier}, "
+        + $"but the cluster's database is {_primary.SystemIdentifier}",
         "pgBackRest's pg1-path or pg1-port on the node points to another PostgreSQL server. "
         + "Correct it, then take another backup.");
 }

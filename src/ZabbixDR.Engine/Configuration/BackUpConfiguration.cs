@@ -243,13 +243,13 @@ public static class BackUpConfiguration
                 outcome.Node.Name,
                 "Reading configuration files",
                 string.Join("; ", outcome.Value.Errors),
-                "The archive has the node's other files. Correct these and back up again.");
+                "The archive has the node's other files. Fix these errors and run the backup again.");
 
     /// <error>There is not enough disk space for the configuration archive.</error>
     private static DrException ConfigurationDiskFull(string directory, long free, long needed) => DrException.Of(
         DrErrorKind.DiskFull,
         null,
-        $"Making an archive in {directory}",
+        $"Creating an archive in {directory}",
         $"only {ByteSize.ToText(free)} are free there, and it may need {ByteSize.ToText(needed)}",
         "Free some space or choose another directory. Nothing was read.");
 }

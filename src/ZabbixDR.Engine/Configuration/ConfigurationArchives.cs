@@ -135,7 +135,7 @@ public sealed class ConfigurationArchives
                let here = choices.FindAll(choice => (choice.Path ?? paths[0]) == path)
                where here.Count > 0
                let reasons = string.Join(' ', here.Select(choice => choice.Reason))
-               let notice = path == paths[0] ? null : $"{reasons} This one is used: {path}"
+               let notice = path == paths[0] ? null : $"{reasons} Using this archive: {path}"
                select new ArchiveOfNodes(path, [.. here.Select(choice => choice.Node)], notice),
         ];
     }
@@ -195,7 +195,7 @@ public sealed class ConfigurationArchives
         {
             if (isOlder && manifest is not null)
             {
-                return failure.With($"The next older one that can be read: -ArchivePath {other.FullName}");
+                return failure.With($"To use the next older readable archive: -ArchivePath {other.FullName}");
             }
 
             isOlder |= other.FullName == path;
@@ -322,7 +322,7 @@ public sealed class ConfigurationArchives
             DrErrorKind.Precondition,
             null,
             $"Reading {path}",
-            $"it is an archive of the deployment {archived}, and the topology file is that of {deployment}",
+            $"it is an archive of the deployment {archived}, but the topology file describes {deployment}",
             "Nothing was changed. Choose an archive of this deployment (Get-DrConfigurationBackup). "
                 + "If the deployment was renamed, first set its old name in the topology file.");
 
@@ -331,8 +331,8 @@ public sealed class ConfigurationArchives
         DrErrorKind.NotFound,
         null,
         "Finding the newest configuration archive",
-        $"{directory} has none of this deployment",
-        "Make one with Backup-DrConfiguration, or name another one with -ArchivePath. "
+        $"{directory} has no archive of this deployment",
+        "Create one with Backup-DrConfiguration, or name another one with -ArchivePath. "
         + "If a node has a copy: Get-DrConfigurationBackup | Select-Object -First 1 | Restore-DrConfiguration");
 
     /// <error>Neither configuration.directory nor -Directory is set.</error>
@@ -343,10 +343,10 @@ public sealed class ConfigurationArchives
         "the topology has no configuration.directory",
         "Set it in the topology file, or use -Directory.");
 
-    /// <error>Each configuration archive was taken after the target time.</error>
+    /// <error>Every configuration archive was taken after the target time.</error>
     private static DrException ConfigurationArchiveTooNew(string directory, DateTimeOffset time, string oldest) =>
         DrException.Of(
             DrErrorKind.NotFound, null, $"Finding a configuration archive from before {time:u}",
-            $"{directory} has only later ones",
+            $"{directory} has only newer archives",
             $"If you trust the oldest one, add: -ArchivePath '{oldest}'");
 }

@@ -206,7 +206,7 @@ public sealed class DrException : Exception
         node,
         tried ?? "ZabbixDR's evaluation",
         $"an internal error occurred ({cause.GetType().Name}: {cause.Message})",
-        "This is a defect in ZabbixDR, and no finding about the node. Report it with this text and the command.",
+        "This is a bug in ZabbixDR, not a finding about the node. Report it with this text and the command.",
         cause);
 
     /// <error>The management host could not read or write a file, a pipe or a socket.</error>

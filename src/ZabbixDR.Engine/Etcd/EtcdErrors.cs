@@ -108,13 +108,13 @@ internal static class EtcdErrors
         && (LacksLogin(error)
             || (!hasToken && (error.StatusCode == StatusCode.PermissionDenied || Says(error, UserUnknown))));
 
-    /// <error>etcd has no quorum, and a login by password needs one.</error>
+    /// <error>etcd has no quorum, and password authentication requires one.</error>
     public static DrException EtcdLoginNeedsQuorum(
         EtcdTarget target, string tried, string cameBack, Exception cause) => DrException.Of(
         DrErrorKind.Remote,
         target.Name,
         tried,
-        $"{cameBack}: etcd has no quorum, and a login by password needs one",
+        $"{cameBack}: etcd has no quorum, and password authentication requires one",
         "Start the missing members. A client certificate with CN=root needs no login: name one in etcd.certFile and "
         + "etcd.keyFile.",
         cause);
@@ -143,7 +143,7 @@ internal static class EtcdErrors
         null,
         tried,
         $"there are two etcd clusters, and {string.Join(", ", second)} can elect a primary of their own",
-        "Get-DrScenario says what to stop. Nothing was changed.");
+        "Get-DrScenario shows what to stop. Nothing was changed.");
 
     /// <error>The etcd cluster has no member with this id, name or node.</error>
     public static DrException EtcdMemberUnknown(string member, IEnumerable<EtcdMember> members) => DrException.Of(
@@ -161,12 +161,12 @@ internal static class EtcdErrors
         $"several of them are healthy voters: {string.Join(", ", members.Select(QuorumRules.Show))}",
         "Nothing was changed. Remove one healthy voter at a time, and run Test-EtcdEndpoint in between.");
 
-    /// <error>The node is a voter of the etcd cluster already.</error>
+    /// <error>The node is already a voter of the etcd cluster.</error>
     public static DrException EtcdMemberExists(string node, EtcdMember member) => DrException.Of(
         DrErrorKind.Precondition,
         node,
         "Adding an etcd member",
-        $"it is a voter already (id {member.Id}{(member.IsStarted ? "" : ", never started")})",
+        $"it is already a voter (id {member.Id}{(member.IsStarted ? "" : ", never started")})",
         "If its data is lost, remove the member with Remove-EtcdMember first: a member that comes back with its old id "
         + "and without data endangers the cluster.");
 
@@ -184,10 +184,10 @@ internal static class EtcdErrors
         DrErrorKind.NotFound,
         target.Name,
         $"Looking for {node} among etcd's members",
-        "it is not a member any more",
-        "Somebody has removed it meanwhile. Check Get-EtcdMember.");
+        "it is no longer a member",
+        "It was removed in the meantime. Check Get-EtcdMember.");
 
-    /// <error>etcd refuses to change its members while a voter is not steadily connected.</error>
+    /// <error>etcd refuses to change its members while a voter has no stable connection.</error>
     public static DrException EtcdMembersUnsettled(EtcdTarget target, string tried, Exception cause) => DrException.Of(
         DrErrorKind.Busy,
         target.Name,
@@ -241,7 +241,7 @@ internal static class EtcdErrors
         $"Connecting to etcd at {target.Endpoint}",
         refusal,
         "Renew the member's certificate, or correct etcd.caFile in the topology file if it names another deployment's "
-        + "CA. Or this address belongs to another server.",
+        + "CA. Otherwise, this address may belong to another server.",
         cause);
 
     /// <error>The TLS handshake with the etcd member failed.</error>
@@ -282,8 +282,8 @@ internal static class EtcdErrors
         cause.Status.Detail,
         target.ObservedKey is { } key
             ? $"The profile Observe needs an etcd user that may read the prefix {key[..key.LastIndexOf('/')]}/. "
-              + "What etcd keeps for its role root needs the profile Operate."
-            : "Snapshots, changes of the members, and in some versions the status need etcd's role root: grant it to "
+              + "Operations that etcd reserves for its root role need the profile Operate."
+            : "Snapshots, membership changes, and in some versions the status need etcd's root role: grant it to "
               + $"{target.Settings.User ?? "the certificate's user"}, or name another user in etcd.user.",
         cause);
 
@@ -292,7 +292,7 @@ internal static class EtcdErrors
         DrErrorKind.Timeout,
         target.Name,
         $"{tried} at {target.Endpoint}",
-        "no answer came in time",
+        "the request timed out",
         "Check that the host is up, that the firewall permits the port, and that the member has a quorum.",
         cause);
 
@@ -303,7 +303,7 @@ internal static class EtcdErrors
         target.Name,
         $"Connecting to etcd at {target.Endpoint}",
         cameBack,
-        "Check that the host is up, that etcd runs there (systemctl status etcd), and that no firewall blocks the "
+        "Check that the host is up, that etcd is running (systemctl status etcd), and that no firewall blocks the "
         + "port.",
         cause);
 

@@ -14,7 +14,7 @@ internal sealed record EtcdLogin(string User, Secret Password, string Folder)
     public async Task<string?> FindRefusalAsync(EtcdConnection connection, CancellationToken cancellation)
     {
         connection.RequireEncryption();
-        var tried = $"Trying the login of {User} to etcd";
+        var tried = $"Testing the login of {User} to etcd";
         var login = new AuthenticateRequest { Name = User, Password = Password.Reveal() };
         var keys = new RangeRequest
         {

@@ -15,7 +15,7 @@ internal static class EtcdVersions
     /// </summary>
     public static string? LeavesMembers(IEnumerable<string?> etcd) =>
         etcd.FirstOrDefault(one => Parse(one) is (3, < 5, _) or (3, 5, < 25) or (3, 6, < 6)) is { } version
-            ? $"force-new-cluster of etcd {version} can leave a member or a learner in the list, which stops a repair "
+            ? $"force-new-cluster of etcd {version} can leave a member or a learner in the list, which blocks a repair "
                 + "of the quorum"
             : null;
 
@@ -31,7 +31,7 @@ internal static class EtcdVersions
             one => Parse(one) is (1 or 2, _, _) or (3, < 3, _) or (3, 3, < 9) or (4, 0, < 8) or (4, 1, 0));
         return strict is null || old is null
             ? null
-            : $"with authentication, Patroni {old} may not log in to etcd {strict} again after etcd's restart";
+            : $"with authentication, Patroni {old} may fail to log in to etcd {strict} again after etcd restarts";
     }
 
     /// <summary>The first two numbers of a version; null if it is none.</summary>

@@ -75,13 +75,13 @@ internal static partial class NodeErrors
         "Check the programs on that node, such as df and psql, and who controls it.",
         cause);
 
-    /// <error>A command on a node did not end within its time limit.</error>
+    /// <error>A command on a node did not finish within its time limit.</error>
     public static DrException CommandTimedOut(string node, NodeCommand command, Exception cause) => DrException.Of(
         DrErrorKind.Timeout,
         node,
         Running(command),
-        $"it did not end within {command.TimeLimit.TotalSeconds:0.#} s",
-        "Check on the node what it waits for: hanging storage, a lock, or a service that does not answer.",
+        $"it did not finish within {command.TimeLimit.TotalSeconds:0.#} s",
+        "Check on the node what it is waiting for: hung storage, a lock, or a service that does not answer.",
         cause);
 
     /// <error>The connection to a node broke before the result of a command was known.</error>
@@ -92,7 +92,7 @@ internal static partial class NodeErrors
             node,
             Running(command),
             $"the connection broke before the result was known{(cause is null ? "" : $" ({cause.Message})")}",
-            "Check that the host is up. If it is, see whether sshd's ChannelTimeout or a firewall ends idle sessions. "
+            "Check that the host is up. If so, see whether sshd's ChannelTimeout or a firewall closes idle sessions. "
             + "It is not known how far the command got.",
             cause);
         return Ssh.SshTransport.IsChannelRefused(cause) ? lost.AfterConnecting() : lost;
@@ -121,7 +121,7 @@ internal static partial class NodeErrors
         node,
         Running(command),
         $"its command line is too long to be run ({command.Arguments.Sum(one => one.Length + 1)} characters)",
-        "This is no fault of the node. Give fewer or shorter values. If they are not yours, report it with this text.");
+        "The node is not at fault. Use fewer or shorter values. If you did not supply them, report this message.");
 
     /// <error>A command must run as another user, and access.becomeMethod is none.</error>
     public static DrException BecomeImpossible(
@@ -197,7 +197,7 @@ internal static partial class NodeErrors
     private static DrException CommandFailed(string node, NodeCommand command, ProcessEnd end, string tail)
     {
         var signal = end.Signal ?? Signals.Behind(end.ExitCode);
-        var reason = signal is null ? $"exit code {end.ExitCode}" : $"signal {signal} ended it";
+        var reason = signal is null ? $"exit code {end.ExitCode}" : $"it was terminated by signal {signal}";
         return DrException.Of(
             DrErrorKind.Remote,
             node,

@@ -23,9 +23,9 @@ internal sealed class PeerEvidence(DrTopology topology, IEnumerable<Node> all)
         var (name, jump) = (node.Definition.Name, failure.DeadJumpHost!);
         return await Shared(node, jump).WaitAsync(cancellation).ConfigureAwait(false) switch
         {
-            null => failure.With($"The state of {name} is not known: no other node could try it.").AfterConnecting(),
-            [] => failure.With($"The other nodes do not reach {name} either."),
-            [var seen, ..] => failure.With($"{name} itself is on: {seen}.").AfterConnecting()
+            null => failure.With($"The state of {name} is not known: no other node could test it.").AfterConnecting(),
+            [] => failure.With($"The other nodes cannot reach {name} either."),
+            [var seen, ..] => failure.With($"{name} itself is up: {seen}.").AfterConnecting()
                 .BehindJumpHost(jump, isReachedOtherwise: true),
         };
     }

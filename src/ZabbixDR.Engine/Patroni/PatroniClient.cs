@@ -256,9 +256,9 @@ public sealed class PatroniClient : IDisposable
         return DrException.Of(
             DrErrorKind.Unreachable,
             null,
-            $"Asking the Patroni cluster {scope}",
+            $"Querying the Patroni cluster {scope}",
             $"no node answered ({failures.Findings})",
-            $"{failures.Remedies} Get-DrScenario tells what has happened and what to do.");
+            $"{failures.Remedies} Get-DrScenario shows what has happened and what to do.");
     }
 
     private sealed record ConfigurationAnswer(

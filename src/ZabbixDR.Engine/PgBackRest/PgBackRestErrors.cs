@@ -17,14 +17,14 @@ internal static partial class PgBackRestErrors
         "The object store rejects the keys in the node's pgBackRest configuration, "
         + "or their policy does not allow this. Debug-DrDeployment S3 shows which.";
     private const string CheckPassphrase =
-        "The passphrase in the node's pgBackRest configuration (repoN-cipher-pass) is not the one of the repository.";
+        "The passphrase in the node's pgBackRest configuration (repoN-cipher-pass) does not match the repository.";
 
     private const string CheckCertificates =
         "TLS to the repository fails. Check that the file of repoN-storage-ca-file or repoN-host-ca-file is on the "
         + "node, that it has the CA of the server's certificate, and that this certificate has the server's name.";
 
     private const string CheckGrant =
-        "pgBackRest's TLS server does not grant this. On that host, tls-server-auth must have the CN of the client's "
+        "pgBackRest's TLS server denies access. On that host, tls-server-auth must have the CN of the client's "
         + "certificate with the stanza, or with * to list all stanzas. Restart the server after a change.";
 
     private const string CheckHostKey = "ssh does not accept the other host's key. If that host is new, replace its "
@@ -34,7 +34,7 @@ internal static partial class PgBackRestErrors
         + "user's key, and authorized_keys of the account on the repository host.";
 
     private const string CheckLabels = "A clock is or was wrong, or that backup was taken in a time zone east of UTC. "
-        + "Test-DrReadiness backup.label,node.clock names the remedy.";
+        + "Test-DrReadiness backup.label,node.clock shows how to fix it.";
 
     private const string MountAgain =
         "The file server has replaced the export. Run Dismount-PgBackRestRepository, then Mount-PgBackRestRepository.";
@@ -83,18 +83,18 @@ internal static partial class PgBackRestErrors
             + "or make the database's user the owner of the file, with mode 0640.")
         .Advising(RepairCmdlets.InstallConfiguration);
 
-    /// <error>Another pgBackRest process works on the stanza.</error>
+    /// <error>Another pgBackRest process is using the stanza.</error>
     public static DrException LockHeld(string node, NodeCommand command, string text, string holder) => DrException.Of(
         DrErrorKind.Busy, node, Running(command), $"{Back(50, text)}. The lock {holder}",
-        "Wait until that run ends, or end it if it hangs, and try again.");
+        "Wait for that process to finish, or stop it if it is hung, and try again.");
 
-    /// <error>Another pgBackRest process works on the stanza.</error>
+    /// <error>Another pgBackRest process is using the stanza.</error>
     public static DrException LockHeld(string tried, RunningBackRest other, TimeSpan? waited)
     {
-        var stillRunning = waited is { } time ? $", and still is after a wait of {time}" : "";
+        var stillRunning = waited is { } time ? $", and still is after waiting {time}" : "";
         return DrException.Of(
             DrErrorKind.Busy, other.Node, tried, $"pgBackRest is already working on the stanza{stillRunning}: {other}",
-            "Wait until that run ends (-Wait), or end it if it hangs, and try again.");
+            "Wait for that process to finish (-Wait), or stop it if it is hung, and try again.");
     }
 
     /// <error>The repository has too little disk space for the estimated size of the backup.</error>
@@ -164,7 +164,7 @@ internal static partial class PgBackRestErrors
     public static DrException RepositoryLate(string node, string stanza, int repository, TimeSpan waited) =>
         DrException.Of(
             DrErrorKind.Timeout, node, $"Reading the stanza {stanza} in {Named(repository)}",
-            $"its content is unknown: it did not answer within {waited.TotalSeconds:0} s, and another one did",
+            $"its content is unknown: it did not answer within {waited.TotalSeconds:0} s, although another one did",
             $"Debug-DrDeployment finds the cause. With -Repository {repository}, a command waits longer for it.");
 
     /// <error>The repositories disagree about the stanza: one missed a stanza-upgrade.</error>
@@ -228,18 +228,18 @@ internal static partial class PgBackRestErrors
             $"Give {command.User ?? "the user that runs pgBackRest"} access to that path. "
                 + "If root once wrote to a repository, some of its files belong to root.");
 
-    /// <error>pgBackRest on the node does not know the version of PostgreSQL.</error>
+    /// <error>pgBackRest on the node does not recognize the version of PostgreSQL.</error>
     private static DrException PgBackRestTooOld(string node, NodeCommand command, int code, string text) =>
         DrException.Of(
             DrErrorKind.Remote, node, Running(command), Back(code, text),
-            $"Upgrade pgBackRest on {node}: it does not know this version of PostgreSQL. "
+            $"Upgrade pgBackRest on {node}: it does not recognize this version of PostgreSQL. "
                 + "Install the same version on all PostgreSQL nodes and repository hosts.");
 
     /// <error>pgBackRest found no primary.</error>
     private static DrException NotOnPrimary(string node, NodeCommand command, int code, string text) => DrException.Of(
         DrErrorKind.Precondition, node, Running(command), Back(code, text),
         "pgBackRest finds no primary there: the leader has just changed, or PostgreSQL is not running. "
-            + "Try again: the leader is then looked up again.");
+            + "Retry the command: it looks up the leader again.");
 
     /// <error>pgBackRest rejects its configuration.</error>
     private static DrException ConfigurationRefused(string node, NodeCommand command, int code, string text) =>
@@ -271,18 +271,19 @@ internal static partial class PgBackRestErrors
     private static DrException DatabaseNotReached(string node, NodeCommand command, int code, string text) =>
         DrException.Of(
             DrErrorKind.Unreachable, node, Running(command), Back(code, text),
-            "Check that PostgreSQL runs there, and check pg1-port and pg1-socket-path in pgBackRest's configuration.");
+            "Check that PostgreSQL is running there, "
+            + "and check pg1-port and pg1-socket-path in pgBackRest's configuration.");
 
     /// <error>pgbackrest stop is in effect on the node.</error>
     private static DrException StanzaStopped(string node, NodeCommand command, int code, string text) => DrException.Of(
         DrErrorKind.Precondition, node, Running(command), Back(code, text),
-        "Somebody ran pgbackrest stop there. When the reason no longer exists, run pgbackrest start.");
+        "Somebody ran pgbackrest stop there. When it no longer needs to be stopped, run pgbackrest start.");
 
     /// <error>pgBackRest was stopped on the node.</error>
     private static DrException BackRestTerminated(string node, NodeCommand command, int code, string text) =>
         DrException.Of(
             DrErrorKind.Remote, node, Running(command),
-            text.Length > 0 ? Back(code, text) : $"[{code:000}] a signal ended it",
+            text.Length > 0 ? Back(code, text) : $"[{code:000}] it was terminated by a signal",
             "Somebody stopped it on the node with pgbackrest stop or kill. "
                 + "There is no new set: take the backup again.");
 
@@ -290,7 +291,7 @@ internal static partial class PgBackRestErrors
     private static DrException ArchiveTimedOut(string node, NodeCommand command, int code, string text) =>
         DrException.Of(
             DrErrorKind.Timeout, node, Running(command), Back(code, text),
-            "WAL does not reach the repository, so no backup can complete. "
+            "WAL is not reaching the repository, so no backup can complete. "
                 + "Check pg_stat_archiver, and archive-push in PostgreSQL's log.");
 
     /// <error>pgBackRest reports that WAL archiving is not set up.</error>
@@ -326,16 +327,16 @@ internal static partial class PgBackRestErrors
         _ when IsNotGranted(text) => CheckGrant,
         _ when IsOfHostKey(text) => CheckHostKey,
         _ when IsOfTls(text) || Has(text, "CryptoError") || Has(text, "TLS error") =>
-            "pgN-host must be a name in the server's certificate. Check also the CA and the dates of the certificates "
+            "pgN-host must be a name in the server's certificate. Also check the CA and the dates of the certificates "
             + "on both hosts, and restart pgBackRest's server after a change.",
         _ when Has(text, "HostConnectError") =>
-            "On the PostgreSQL host, enable and start the unit that runs pgbackrest server. If it runs, check "
+            "On the PostgreSQL host, enable and start the unit that runs pgbackrest server. If it is running, check "
             + "pgN-host, tls-server-address and the firewall (port 8432 by default).",
         _ when Has(text, "for greeting key") => "Install the same version of pgBackRest on both hosts.",
         _ when Has(text, "raised from remote") =>
             "Check pgN-path, pgN-port and pgN-socket-path, and pgBackRest's configuration on the PostgreSQL host.",
-        _ => "Over SSH, pgBackRest's user must log in as pgN-host-user without a question, and that login must print "
-            + "nothing. For TLS, set pgN-host-type and the certificates. Check also the firewall.",
+        _ => "Over SSH, pgBackRest's user must log in as pgN-host-user without a prompt, and that login must print "
+            + "nothing. For TLS, set pgN-host-type and the certificates. Also check the firewall.",
     };
 
     // ssh begins its warning of a changed key with a line of @.

@@ -3,7 +3,7 @@ namespace ZabbixDR.Engine.Postgres;
 /// <summary>How many transaction ids and multixact ids a database has used since its oldest unfrozen row.</summary>
 internal sealed record DatabaseAge(string Database, long Transactions, long Multixacts)
 {
-    public const string Remedy = "End what holds back VACUUM: an old transaction (pg_stat_activity), a prepared one "
+    public const string Remedy = "Remove what blocks VACUUM: an old transaction (pg_stat_activity), a prepared one "
         + "(pg_prepared_xacts), or a slot's xmin (pg_replication_slots). Then run VACUUM in that database.";
 
     public long Age => Math.Max(Transactions, Multixacts);

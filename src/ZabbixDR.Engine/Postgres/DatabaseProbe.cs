@@ -54,7 +54,7 @@ internal static class DatabaseProbe
 
     private static async Task<string?> AskAsync(Stream stream, TimeSpan limit, CancellationToken cancellation)
     {
-        const string Closed = "the connection is closed without a database's answer";
+        const string Closed = "the connection was closed without an answer from a database";
         var answer = new byte[1];
         try
         {

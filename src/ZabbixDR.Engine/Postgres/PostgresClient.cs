@@ -293,7 +293,7 @@ public class PostgresClient(PostgresSettings settings)
     public virtual Task<IReadOnlyList<PgWaitingWal>> GetWaitingWalAsync(INode node, CancellationToken cancellation) =>
         ReadOneAsync(
             node,
-            "Listing the WAL that waits to be archived",
+            "Listing the WAL waiting to be archived",
             WaitingQuery,
             row => (IReadOnlyList<PgWaitingWal>)
             [

@@ -136,9 +136,9 @@ internal sealed partial record RecoveryLog
     public string? WhyPerhapsEarly(RecoveryTarget target) =>
         target.AsTime is { } time && Stop?.Split(", time ") is [_, var text] && Time(text) is { } next
             && next - time > s_usual
-            ? $"It stopped before a commit of {next.UtcDateTime:u}. If the cluster was in use between the target and "
+            ? $"It stopped before a commit at {next.UtcDateTime:u}. If the cluster was in use between the target and "
                 + "that time, a clock was briefly ahead, and commits are missing. Find-PgRecoveryTarget -All "
-                + "shows them. Use -TargetLsn then."
+                + "shows them. In that case, use -TargetLsn."
             : null;
 
     // pgBackRest indents the further lines of an error. The headers of HTTP follow after the second one.

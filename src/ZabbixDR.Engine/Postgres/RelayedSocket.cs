@@ -154,6 +154,6 @@ internal sealed class RelayedSocket : IAsyncDisposable
         DrErrorKind.Precondition,
         null,
         $"Creating the socket {path} on the management host",
-        $"the path of a socket may have {LongestSocketPath} characters, and this one has {path.Length}",
+        $"the path of a socket may have at most {LongestSocketPath} characters, but this one has {path.Length}",
         "Set TMPDIR to a shorter path.");
 }

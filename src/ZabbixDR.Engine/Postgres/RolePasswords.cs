@@ -55,7 +55,7 @@ internal static partial class RolePasswords
         DrErrorKind.InvalidData,
         null,
         $"Reading the password of the database role {role}",
-        "the primary's answer is no password hash",
+        "the primary's answer is not a password hash",
         "Check who controls that node.");
 
     // SCRAM-SHA-256$4096:SALT$KEY:KEY in Base64, or md5 and hexadecimal digits.

@@ -54,7 +54,7 @@ internal sealed class ServerState
     {
         PostgresErrors.NotRunningId => new(null, isStopped: true, "is stopped", failure),
         PostgresErrors.NotAcceptingId =>
-            new(null, isStopped: false, $"accepts no connection yet ({failure.Finding})", failure),
+            new(null, isStopped: false, $"is not accepting connections yet ({failure.Finding})", failure),
         _ => new(null, isStopped: false, "", failure, isUnknown: true),
     };
 
@@ -99,15 +99,15 @@ internal sealed class ServerState
         }
     }
 
-    /// <error>PostgreSQL runs on the data directory, but not at the socket in the topology.</error>
+    /// <error>PostgreSQL is running on the data directory, but not at the socket in the topology.</error>
     private static DrException ServerHidden(
         INode node, string dataDirectory, IReadOnlyList<string> processes) =>
         DrException.Of(
             DrErrorKind.Precondition,
             node.Name,
-            "Checking whether PostgreSQL runs",
+            "Checking whether PostgreSQL is running",
             "nothing listens at the socket in the topology, "
-                + $"but {processes.Count} processes of PostgreSQL work on {dataDirectory}, such as {processes[0]}",
+                + $"but {processes.Count} PostgreSQL processes are using {dataDirectory}, such as {processes[0]}",
             "Correct postgres.socketDirectory and postgres.port in the topology file. "
-                + "If the server has crashed, wait until its processes have ended, or end them.");
+                + "If the server has crashed, wait until its processes have exited, or terminate them.");
 }

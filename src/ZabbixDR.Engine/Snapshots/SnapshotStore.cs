@@ -60,12 +60,12 @@ public sealed class SnapshotStore(DeploymentSession deployment, string directory
         "Nothing was changed. Pipe the output of Get-EtcdSnapshot or Get-ChildItem.");
 
     /// <summary>The error for a name that no snapshot has.</summary>
-    /// <error>No place that was read has an etcd snapshot with this name.</error>
+    /// <error>None of the locations searched has an etcd snapshot with this name.</error>
     public static DrException EtcdSnapshotMissing(string name) => DrException.Of(
         DrErrorKind.NotFound,
         null,
         $"Looking for the etcd snapshot {name}",
-        "none of the places that were read has it",
+        "it is in none of the locations that were searched",
         "Get-EtcdSnapshot lists the existing snapshots. Use -Directory for another folder on the management host.");
 
     private protected override Task<IReadOnlyList<EtcdSnapshotFile>> ListHereAsync(

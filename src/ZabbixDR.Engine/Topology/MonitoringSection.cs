@@ -33,7 +33,7 @@ internal sealed class MonitoringSection(
             return;
         }
 
-        text.Section("monitoring", "Who is told the results of the scheduled checks.", () =>
+        text.Section("monitoring", "Where the results of the scheduled checks are sent.", () =>
         {
             if (settings.Zabbix is { } zabbix)
             {
@@ -89,7 +89,7 @@ internal sealed class MonitoringSection(
         if (settings.Host is { } host && (!SafeName.Is($"_{host}", " ") || host != host.Trim()
             || host.Length > LongestHostName))
         {
-            section.Error("host", "monitoring.zabbix.host must be a host name that Zabbix takes: at most "
+            section.Error("host", "monitoring.zabbix.host must be a host name that Zabbix accepts: at most "
                 + $"{LongestHostName} letters, digits, spaces, '.', '_' and '-'.");
         }
 

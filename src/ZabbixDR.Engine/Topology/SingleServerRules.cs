@@ -21,7 +21,7 @@ internal static class SingleServerRules
         if (servers.Count != 1)
         {
             var found = servers.Count == 0 ? "no node has" : $"{YamlSection.Listed(servers)} have";
-            root.Error("nodes", $"{Declared}, but {found} the role postgres. Give that role to the primary alone.");
+            root.Error("nodes", $"{Declared}, but {found} the role postgres. Give that role only to the primary.");
         }
 
         CheckUnit(topology.Postgres!, root);

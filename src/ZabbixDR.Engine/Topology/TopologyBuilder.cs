@@ -315,7 +315,7 @@ internal sealed class TopologyBuilder
         {
             section.Error(
                 "inRepository",
-                "configuration.inRepository needs configuration.key: the copies have all passwords and private keys. "
+                "configuration.inRepository needs configuration.key: the copies hold all passwords and private keys. "
                 + "Make a key with: openssl rand -hex 32");
         }
 
@@ -400,7 +400,7 @@ internal sealed class TopologyBuilder
                 return new SecretReference(SecretSource.Vault, text[VaultPrefix.Length..]);
             default:
                 // The message does not contain the value, which may be the secret itself.
-                section.Error(key, $"{key} must be the place of the secret, not its value:"
+                section.Error(key, $"{key} must be the location of the secret, not its value:"
                     + " env:NAME, file:PATH or vault:NAME.");
                 return null;
         }

@@ -124,7 +124,7 @@ internal static class TopologyRules
 
             if (!path.Path.StartsWith('/') || path.Path.Length == 1 || path.Path.EndsWith('/'))
             {
-                root.Error(Section, $"{text} must be an absolute path without a slash at its end:"
+                root.Error(Section, $"{text} must be an absolute path without a trailing slash:"
                     + " /path, NODE:/path or ROLE:/path.");
             }
         }

@@ -16,7 +16,7 @@ public static class TopologyText
         text.Comment($"The deployment: {parts}, roles and paths. Connect-DrDeployment reads this file."
             + " Test-DrTopology compares it with the nodes.");
         text.Comment("Relative paths refer to this file's folder."
-            + " A secret is given by its place: env:NAME, file:PATH or vault:NAME.");
+            + " A secret is given by its location: env:NAME, file:PATH or vault:NAME.");
         text.Value("version", 1);
         text.Value("name", topology.Name);
         WriteAccess(text, topology.Access);

@@ -83,9 +83,9 @@ internal sealed partial class YamlSection
     {
         null => null,
         YamlScalarNode { Style: ScalarStyle.Plain, Value: "" or "~" or "null" } empty =>
-            Wrong<string>(empty, key, "a text, but it is empty"),
+            Wrong<string>(empty, key, "a string, but it is empty"),
         YamlScalarNode { Value.Length: > 0 } scalar when !scalar.Value.Any(char.IsControl) => scalar.Value,
-        { } other => Wrong<string>(other, key, "a text on one line"),
+        { } other => Wrong<string>(other, key, "a single-line string"),
     };
 
     public string? RequiredText(string key) => Required(key) ? Text(key) : null;
@@ -149,7 +149,7 @@ internal sealed partial class YamlSection
         null => null,
         YamlSequenceNode list when list.Children.All(child => child is YamlScalarNode { Value.Length: > 0 }) =>
             [.. list.Children.Select(child => ((YamlScalarNode)child).Value!)],
-        var other => Wrong<IReadOnlyList<string>>(other, key, "a list of texts: [one, two]"),
+        var other => Wrong<IReadOnlyList<string>>(other, key, "a list of strings: [one, two]"),
     };
 
     public TimeSpan? Duration(string key)

@@ -85,7 +85,7 @@ internal static partial class YamlShape
             && error.Start.Index < text.Length)
         {
             var message = text[(int)error.Start.Index..] is ['`', '`', '`', ..]
-                ? "``` is a code fence of Markdown. Remove these lines."
+                ? "``` is a Markdown code fence. Remove these lines."
                 : $"a key or value cannot begin with '{text[(int)error.Start.Index]}'. Put it in quotes.";
             throw new YamlException(error.Start, error.End, message, error);
         }
@@ -93,7 +93,7 @@ internal static partial class YamlShape
         {
             var last = parser.Current?.End ?? Mark.Empty;
             const string Message =
-                "the text after this place cannot be read. Check for an unclosed bracket, brace or quote.";
+                "the text after this position cannot be read. Check for an unclosed bracket, brace or quote.";
             throw new YamlException(last, last, Message, error);
         }
     }

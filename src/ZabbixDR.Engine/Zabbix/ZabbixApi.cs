@@ -135,7 +135,7 @@ internal sealed class ZabbixApi : IDisposable
         }
         catch (JsonException error)
         {
-            throw FrontendFailed("its answer is not JSON, so it is no Zabbix frontend", error);
+            throw FrontendFailed("its answer is not JSON, so it is not a Zabbix frontend", error);
         }
     }
 

@@ -94,6 +94,6 @@ internal sealed record ZabbixContent(string Version, string Hosts, string Items,
         DrErrorKind.InvalidData,
         null,
         "Reading the content of Zabbix's database",
-        "the answer has another form than that of Zabbix's tables",
+        "the result does not have the form of Zabbix's tables",
         "Check these tables: dbversion, hosts, items, history and history_uint.");
 }

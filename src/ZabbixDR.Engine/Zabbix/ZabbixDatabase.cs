@@ -196,7 +196,7 @@ public static class ZabbixDatabase
         cause?.GetBaseException().Message ?? "no schema has Zabbix's tables, such as ha_node",
         "This is not a Zabbix database of version 6.0 or later. "
             + "Correct postgres.database in the topology file, or restore the database. "
-            + "A Zabbix on MySQL, MariaDB or Oracle is not supported.",
+            + "Zabbix on MySQL, MariaDB or Oracle is not supported.",
         cause);
 
     /// <error>Zabbix's HA nodes cannot be read from the database.</error>

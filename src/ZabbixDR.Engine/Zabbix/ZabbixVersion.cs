@@ -74,6 +74,6 @@ internal static class ZabbixVersion
         DrErrorKind.Precondition,
         node.Name,
         "Checking the version of Zabbix's database",
-        $"it is {version}, and this ZabbixDR knows the tables of {Known}",
+        $"it is {version}, but this version of ZabbixDR knows the tables of {Known}",
         $"Upgrade ZabbixDR. {instead} Nothing was changed.");
 }

@@ -13,7 +13,7 @@ public sealed class NodeReadinessTests
 
         Assert.Equal((CheckStatus.Error, "db"), (check.Status, check.Node));
         Assert.Contains("internal error occurred (ArgumentException: Key: python3)", check.Finding);
-        Assert.StartsWith("This is a defect in ZabbixDR", check.Remediation, StringComparison.Ordinal);
+        Assert.StartsWith("This is a bug in ZabbixDR", check.Remediation, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -40,7 +40,7 @@ public sealed class RecoveryLogTests
 
         Assert.Null(log.WhyPerhapsEarly(s_time));
         Assert.Contains(
-            "before a commit of 2026-11-29 21:21:50Z",
+            "before a commit at 2026-11-29 21:21:50Z",
             log.WhyPerhapsEarly(RecoveryTarget.To(s_time.AsTime!.Value.AddHours(-1), exclusive: false)),
             StringComparison.Ordinal);
     }

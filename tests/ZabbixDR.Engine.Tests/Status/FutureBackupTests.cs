@@ -57,7 +57,7 @@ public sealed class FutureBackupTests
         var scenario = JudgeScenario.Of(With([Full(-2), kept], History));
 
         Assert.Equal(Wait, scenario.Next);
-        Assert.Contains("kept for good: audit", scenario.Decision, StringComparison.Ordinal);
+        Assert.Contains("kept indefinitely: audit", scenario.Decision, StringComparison.Ordinal);
     }
 
     [Fact]

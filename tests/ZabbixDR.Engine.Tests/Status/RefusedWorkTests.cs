@@ -16,7 +16,7 @@ public sealed class RefusedWorkTests
     private static readonly SampleDeployment s_down = new() { Stopped = ["zbx-siteA", "zbx-siteB"] };
 
     [Theory]
-    [InlineData("wraparound", "HINT:  Execute a database-wide VACUUM in that database.", "holds back VACUUM")]
+    [InlineData("wraparound", "HINT:  Execute a database-wide VACUUM in that database.", "blocks VACUUM")]
     [InlineData("privilege", "permission denied for table ha_node", "GRANT")]
     [InlineData("connections", "too many connections for role \"zabbix\"", "CONNECTION LIMIT")]
     [InlineData("nologin", "is not permitted to log in", "LOGIN")]

@@ -9,7 +9,7 @@ public sealed class MonitoringSectionTests
     [InlineData("pskIdentity: dr, ", "", "error: Set both monitoring.zabbix.pskIdentity")]
     [InlineData("port: 10052", "certFile: a.pem", "error: Set all of monitoring.zabbix.caFile")]
     [InlineData("port: 10052", "caFile: a, certFile: b, keyFile: c", "error: monitoring.zabbix has a pre-shared key")]
-    [InlineData("vault:heartbeat", "https://example.org/hush", "error: heartbeat must be the place of the secret")]
+    [InlineData("vault:heartbeat", "https://example.org/hush", "error: heartbeat must be the location of the secret")]
     [InlineData("name: zabbix-prod", "name: Zabbix Production", "warning: name cannot be a part of a systemd unit")]
     public void What_would_fail_later_is_told_when_the_file_is_read(string right, string wrong, string told)
     {

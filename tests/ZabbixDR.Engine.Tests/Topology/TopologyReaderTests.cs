@@ -241,10 +241,10 @@ public sealed class TopologyReaderTests
         "naem: zabbix-prod",
         "/etc/zdr/zabbixdr.yaml:3:1: error: naem is not known. Did you mean name? Known here: access,")]
     [InlineData("name: zabbix-prod", "# none", "error: name is missing.")]
-    [InlineData("name: zabbix-prod", "name:", "3:6: error: name must be a text, but it is empty.")]
-    [InlineData("name: zabbix-prod", "name: ~", "3:7: error: name must be a text, but it is empty.")]
-    [InlineData("name: zabbix-prod", "name: [a]", "3:7: error: name must be a text on one line.")]
-    [InlineData("name: zabbix-prod", "name: \"a\\0b\"", "3:7: error: name must be a text on one line.")]
+    [InlineData("name: zabbix-prod", "name:", "3:6: error: name must be a string, but it is empty.")]
+    [InlineData("name: zabbix-prod", "name: ~", "3:7: error: name must be a string, but it is empty.")]
+    [InlineData("name: zabbix-prod", "name: [a]", "3:7: error: name must be a single-line string.")]
+    [InlineData("name: zabbix-prod", "name: \"a\\0b\"", "3:7: error: name must be a single-line string.")]
     [InlineData("version: 1", "version: 2", "2:10: error: version must be 1.")]
     [InlineData("\"Sun 08:00\"", "sundays", "error: schedule.verify must be a time as systemd writes it")]
     [InlineData("port: 5433", "port: many", "error: postgres.port must be a whole number from 1 to 65535.")]
@@ -317,7 +317,7 @@ public sealed class TopologyReaderTests
     [InlineData(
         "copies: [etcd-1, etcd-2]",
         "copies: etcd-1",
-        "error: etcd.snapshots.copies must be a list of texts: [one, two].")]
+        "error: etcd.snapshots.copies must be a list of strings: [one, two].")]
     [InlineData(
         "nodeDirectory: /srv/etcd",
         "nodeDirectory: srv/etcd",
@@ -331,7 +331,8 @@ public sealed class TopologyReaderTests
         "frontent:/etc/ssl/zabbix*",
         "error: frontent:/etc/ssl/zabbix*: there is no node or role frontent. Did you mean frontend?")]
     [InlineData("[/etc/zabbix/web]", "[zabbix/web]", "error: zabbix/web must be an absolute path")]
-    [InlineData("[/etc/zabbix/web]", "[/etc/zabbix/]", "error: /etc/zabbix/ must be an absolute path without a slash")]
+    [InlineData(
+        "[/etc/zabbix/web]", "[/etc/zabbix/]", "error: /etc/zabbix/ must be an absolute path without a trailing slash")]
     public void An_error_is_told_with_its_place_and_what_to_write(string right, string wrong, string told)
     {
         Assert.Contains(right, Whole, StringComparison.Ordinal);
@@ -478,7 +479,7 @@ public sealed class TopologyReaderTests
 
         var error = Assert.Throws<DrException>(read.Require);
         Assert.Contains(
-            "password must be the place of the secret, not its value: env:NAME, file:PATH or vault:NAME.",
+            "password must be the location of the secret, not its value: env:NAME, file:PATH or vault:NAME.",
             error.Message,
             StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", error.ToString(), StringComparison.Ordinal);

@@ -33,7 +33,8 @@ public sealed class TypingTests
     [InlineData("name: here", "name:\u00A0here", ":2:6: error: This is not valid YAML: this is a no-break space")]
     [InlineData("roles: [", "roles:\u00A0[", ":10:11: error: This is not valid YAML: this is a no-break space")]
     [InlineData("    address:", "\u00A0   address:", ":9:1: error: This is not valid YAML: this is a no-break space")]
-    [InlineData("version: 1", "```yaml\nversion: 1", ":1:1: error: This is not valid YAML: ``` is a code fence")]
+    [InlineData(
+        "version: 1", "```yaml\nversion: 1", ":1:1: error: This is not valid YAML: ``` is a Markdown code fence")]
     [InlineData("name: here", "name: @here", "cannot begin with '@'")]
     [InlineData("1d6h", "1M", "M can mean minutes or months")]
     [InlineData("A: {}", "A: {}, New York: {}", "Try New_York.")]

@@ -70,7 +70,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
             Assert.All([refused, late], error => AssertError(error, "LockHeld", ErrorCategory.ResourceBusy, standby));
             Assert.Contains(
                 $"process {process} of postgres on {standby}", refused.Exception.Message, StringComparison.Ordinal);
-            Assert.Contains("after a wait of 00:00:01", late.Exception.Message, StringComparison.Ordinal);
+            Assert.Contains("after waiting 00:00:01", late.Exception.Message, StringComparison.Ordinal);
             Assert.Contains(
                 fixture.Session.Shown,
                 line => line.Contains($"Wait up to 01:00:00 for process {process}", StringComparison.Ordinal));
@@ -180,7 +180,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
 
         Assert.Single(run.As<PgBackRestBackup>());
         Assert.Contains(
-            "It is unknown whether another pgBackRest works on the stanza",
+            "It is unknown whether another pgBackRest is using the stanza",
             Assert.Single(run.Warnings, warning => warning.Contains("pgBackRest", StringComparison.Ordinal)),
             StringComparison.Ordinal);
     }

@@ -48,7 +48,7 @@ public sealed class KeepBackupTests(LabFixture fixture, ITestOutputHelper output
         await _pgBackRest.RunAsync("pg-siteA", Stanza, "--type=full", "backup");
         await _pgBackRest.RunAsync("pg-siteB", Stanza, "expire");
         Assert.Equal([full, kept, later], (await LabelsAsync()).SkipLast(1));
-        await ExpectErrorAsync($"Remove-PgBackRestBackup {full} -Force", $"kept for good: needed by {kept}");
+        await ExpectErrorAsync($"Remove-PgBackRestBackup {full} -Force", $"kept indefinitely: needed by {kept}");
 
         await TypeAsync("Install-DrSchedule pg-site*; Start-DrSchedule pg-siteA FullBackup");
         var recent = (await LabelsAsync())[^1];
@@ -59,7 +59,8 @@ public sealed class KeepBackupTests(LabFixture fixture, ITestOutputHelper output
         await ExpectNoFailureAsync(Checks);
         await ExpectErrorAsync($"Remove-PgBackRestBackup {recent}", "the only current full set");
         await ExpectErrorAsync(
-            $"Install-PgBackRestConfiguration -Merge -Topology '{withoutKeeping}'", $"passes them: {full}, {kept}");
+            $"Install-PgBackRestConfiguration -Merge -Topology '{withoutKeeping}'",
+            $"past the retention: {full}, {kept}");
 
         await TypeAsync($"Protect-PgBackRestBackup {full} -Until 2999-01-01; Unprotect-PgBackRestBackup {kept}");
         Assert.Equal(kept, await TypeAsync("(Remove-PgBackRestBackup 6>$null).Label"));

@@ -326,7 +326,7 @@ public sealed class PgBackRestConfigurationTests(LabFixture fixture)
                 Assert.True(
                     error.FullyQualifiedErrorId.StartsWith("CommandTimedOut,", StringComparison.Ordinal),
                     $"{command}: {error}");
-                Assert.Contains("it did not end within 3 s", error.Exception.Message, StringComparison.Ordinal);
+                Assert.Contains("it did not finish within 3 s", error.Exception.Message, StringComparison.Ordinal);
             }
 
 

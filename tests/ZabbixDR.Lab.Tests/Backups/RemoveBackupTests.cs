@@ -30,7 +30,7 @@ public sealed class RemoveBackupTests(LabFixture fixture)
             said,
             StringComparison.Ordinal);
         Assert.All([diff, incr], label => Assert.Contains($"removes: {label}", said, StringComparison.Ordinal));
-        Assert.Contains($"it builds on {full}", said, StringComparison.Ordinal);
+        Assert.Contains($"it depends on {full}", said, StringComparison.Ordinal);
         Assert.DoesNotContain(last, said, StringComparison.Ordinal);
 
         var removed = fixture.Session

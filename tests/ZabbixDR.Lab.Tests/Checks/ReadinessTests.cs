@@ -312,7 +312,7 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
             Assert.Equal(CheckStatus.Fail, partial.Status);
             Assert.EndsWith("partial", partial.Actual, StringComparison.Ordinal);
             Assert.Contains(
-                "zbx-siteA: /usr/lib/zabbix/externalscripts is a link to nothing",
+                "zbx-siteA: /usr/lib/zabbix/externalscripts is a broken symbolic link",
                 partial.Finding,
                 StringComparison.Ordinal);
         }

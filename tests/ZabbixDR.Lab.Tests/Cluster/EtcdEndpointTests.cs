@@ -109,7 +109,7 @@ public sealed class EtcdEndpointTests(LabFixture fixture) : IDisposable
             Assert.All(
                 endpoints.SkipLast(1),
                 endpoint => Assert.StartsWith(
-                    "It knows no leader", endpoint.Reason ?? "It knows no leader", StringComparison.Ordinal));
+                    "It has no leader", endpoint.Reason ?? "It has no leader", StringComparison.Ordinal));
             var dead = endpoints[^1];
             Assert.Equal(("etcd-3", EtcdEndpointState.Unreachable), (dead.Name, dead.State));
             Assert.Contains("etcd-3", dead.Reason, StringComparison.Ordinal);

@@ -43,12 +43,12 @@ public sealed class CompanyAccessTests(LabFixture fixture) : IDisposable
         var status = One<DrStatus>("Get-DrStatus", behind);
 
         Assert.Equal("The jump host 127.0.0.1 does not answer", scenario.Title);
-        Assert.Contains("itself is on", scenario.Cause);
+        Assert.Contains("itself is up", scenario.Cause);
         Assert.True(status.IsPrimaryUnknown);
         Assert.Contains(status.Unread, text => text.StartsWith("the jump host", StringComparison.Ordinal));
         Assert.Contains("jump host", Run(failover, behind).SingleError.Exception.Message);
         Assert.Contains("jump host", Run($"{failover} -Fenced {leader.Site}", behind).SingleError.Exception.Message);
-        Assert.Contains("no other node could try it", One<DrScenario>("Get-DrScenario", Behind("10.*")).Cause);
+        Assert.Contains("no other node could test it", One<DrScenario>("Get-DrScenario", Behind("10.*")).Cause);
     }
 
     private string Behind(string hosts)

@@ -82,7 +82,7 @@ public sealed class NodeTests(LabFixture fixture)
 
             Assert.Equal(NodeState.Unreachable, node.State);
             Assert.Contains("no answer within 3 s", node.Reason, StringComparison.Ordinal);
-            Assert.EndsWith("so it is on.", node.Reason, StringComparison.Ordinal);
+            Assert.EndsWith("so it is powered on.", node.Reason, StringComparison.Ordinal);
         }
         finally
         {

@@ -118,7 +118,7 @@ public sealed class EtcdSnapshotTests : IDisposable
             var error = (await saving).SingleError;
 
             AssertError(error, "SnapshotStreamBroken", ErrorCategory.ConnectionError, "etcd-3");
-            Assert.Contains("the stream broke after ", error.Exception.Message, StringComparison.Ordinal);
+            Assert.Contains("the transfer was interrupted after ", error.Exception.Message, StringComparison.Ordinal);
             Assert.Contains("No file was kept", error.Exception.Message, StringComparison.Ordinal);
             Assert.Empty(Directory.GetFileSystemEntries(_folder));
 

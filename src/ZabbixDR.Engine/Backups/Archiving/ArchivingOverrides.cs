@@ -105,8 +105,8 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
         }
 
         return RestoreCommand.CanHang(command!.Value)
-            ? $"{node}: {patroni?.Path} has a restore_command without a time limit, "
-                + $"so a dead repository blocks a promotion. {remedy}"
+            ? $"{node}: {patroni?.Path} has a restore_command without a timeout, "
+                + $"so an unresponsive repository blocks a promotion. {remedy}"
             : null;
     }
 

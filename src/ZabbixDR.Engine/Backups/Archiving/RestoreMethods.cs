@@ -52,7 +52,7 @@ internal static class RestoreMethods
         {
             _ when !words.Contains("restore") => null,
             _ when !IsOn("no_params") || setting("keep_existing_recovery_conf") is not null =>
-                "pgBackRest refuses its options, and Patroni needs another method, such as basebackup",
+                "pgBackRest rejects its options, and Patroni needs another method, such as basebackup",
             _ when setting("no_master") is not null => "Patroni 4 passes no_master to pgBackRest; use no_leader",
             _ when words.Contains("--stanza") && !words.Contains(stanza) => "it restores another stanza",
             _ when IsOn("keep_data") && !words.Contains("--delta") =>

@@ -152,7 +152,7 @@ internal sealed class Bucket : IDisposable
     private DrException BucketRefused(AmazonServiceException refusal) => DrException.Of(
         refusal.ErrorCode == "AccessDenied" ? DrErrorKind.Permission : DrErrorKind.Remote,
         _node,
-        $"Asking the bucket {_name}",
+        $"Querying the bucket {_name}",
         $"{refusal.ErrorCode}: {refusal.Message}",
         refusal.ErrorCode == "AccessDenied" ? Rights : "Debug-DrDeployment S3 finds the cause.");
 
@@ -160,7 +160,7 @@ internal sealed class Bucket : IDisposable
     private DrException BucketUnreachable(Exception error) => DrException.Of(
         DrErrorKind.Unreachable,
         _node,
-        $"Asking the bucket {_name}",
+        $"Querying the bucket {_name}",
         error.GetBaseException() is DrException known ? known.Finding : error.GetBaseException().Message,
         "Debug-DrDeployment S3 finds the cause.");
 }

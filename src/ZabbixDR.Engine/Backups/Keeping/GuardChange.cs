@@ -25,7 +25,7 @@ internal sealed class GuardChange(
         select one.KeepsBackups
             ? $"pgBackRest's own backup and expire no longer remove backups from repository {one.Number}. "
                 + "ZabbixDR's jobs and commands apply the retention instead, so run Install-DrSchedule next."
-            : $"pgBackRest applies the retention of repository {one.Number} again, also to weekly, monthly and yearly "
+            : $"pgBackRest applies the retention of repository {one.Number} again, even to weekly, monthly and yearly "
                 + "backups. Installed jobs still have the old retention, so run Install-DrSchedule or "
                 + "Uninstall-DrSchedule next.";
 
@@ -64,11 +64,11 @@ internal sealed class GuardChange(
         string Labels(bool isDue) => string.Join(", ", kept[isDue].Select(set => set.Label));
         return kept.Count == 0 ? "" : Handover(plan.Repository, retention)
             + (kept.Contains(true) ? $". The next backup deletes the kept backups {Labels(true)}" : "")
-            + (kept.Contains(false) ? $". These are deleted when the retention passes them: {Labels(false)}" : "");
+            + (kept.Contains(false) ? $". These are deleted once they are past the retention: {Labels(false)}" : "");
     }
 
     private static string Handover(int repository, Retention retention) =>
-        $"pgBackRest takes the retention of repository {repository} back, and keeps only {retention.SetsText}";
+        $"pgBackRest applies the retention of repository {repository} again, and keeps only {retention.SetsText}";
 
     private Retention? Removing(int number) => RetentionGuard.RemovingIn(after, deployment.PgBackRest.Stanza, number);
 

@@ -76,7 +76,7 @@ internal static class KeepErrors
         DrErrorKind.InvalidData,
         null,
         $"Protecting the set {set.Label}",
-        "it has page errors, so it would bring back a damaged database",
+        "it has page errors, so it would restore a damaged database",
         "Protect another set: Get-PgBackRestBackup | Where-Object HasPageErrors -ne $true lists them.");
 
     /// <error>The backup set is already protected for a longer time.</error>
@@ -92,8 +92,8 @@ internal static class KeepErrors
         DrErrorKind.InvalidInput,
         null,
         $"Protecting a backup until {until.UtcDateTime:u}",
-        "this time has passed",
-        "Give a later date, or leave it out to keep the backup for good.");
+        "this time is in the past",
+        "Give a later date, or leave it out to keep the backup indefinitely.");
 
     /// <error>The end of the protection is neither a date nor a time with an offset.</error>
     public static DrException KeepTimeUnreadable(string text) => DrException.Of(
@@ -109,5 +109,5 @@ internal static class KeepErrors
         node,
         $"Changing the mark of {set.Label} in repository {set.Repository}",
         "pgBackRest reported success, but the repository does not show the change",
-        "Another pgBackRest may have written the repository at the same time. Run the command again.");
+        "Another pgBackRest may have written to the repository at the same time. Run the command again.");
 }

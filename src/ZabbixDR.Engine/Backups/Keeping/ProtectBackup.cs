@@ -125,7 +125,7 @@ public sealed class ProtectBackup
         return set switch
         {
             { IsKept: true } => $"{set.Label} is still {KeptSets.Text(set)}.",
-            { IsPastRetention: true } => $"The retention has passed {set.Label}, so the next backup removes it.",
+            { IsPastRetention: true } => $"{set.Label} is past the retention, so the next backup removes it.",
             _ => null,
         };
     }

@@ -40,7 +40,7 @@ public sealed class DismountRepository
         {
             $"Dismount repository {_place.Repository.Number}",
             _place.Mounted is null ? null : $"umount {(_force ? "-f -l " : "")}{_place.Entry.Directory}",
-            _place.Mounted is null || !_force ? null : "end the calls of pgBackRest that wait there",
+            _place.Mounted is null || !_force ? null : "terminate the pgBackRest processes that are waiting on it",
             Listed is { } entry ? $"{FileSystemEntry.Table}, without: {entry}" : null,
         }.OfType<string>());
 

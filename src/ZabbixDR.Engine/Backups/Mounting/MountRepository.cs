@@ -287,7 +287,7 @@ public sealed class MountRepository
         $"Changing the owner of {_place.Repository.Path} to {Owner}",
         $"{said}; it is mounted",
         "An NFS server that maps root to nobody (root_squash) refuses it. Change the owner on the server "
-        + "to this user's number, or export the directory with no_root_squash.");
+        + "to this user's uid, or export the directory with no_root_squash.");
 
     /// <error>The database user cannot write to the mounted repository.</error>
     private DrException RepositoryNotWritable(string said) => DrException.Of(
@@ -295,6 +295,6 @@ public sealed class MountRepository
         _place.Node.Name,
         $"Writing a file in {_place.Repository.Path} as {Owner}",
         $"{said}; it is mounted",
-        "Change the directory's owner to this user (by number, if an NFS server maps users), "
+        "Change the directory's owner to this user (by uid, if an NFS server maps users), "
         + "and check whether the export is read-only.");
 }

@@ -56,7 +56,7 @@ internal sealed class RepositoryAccess(DeploymentSession deployment, INode node,
     /// <param name="owner">The number of its owner.</param>
     /// <param name="file">The file.</param>
     /// <param name="numbers">The result of <see cref="ReadNumbersAsync"/>.</param>
-    /// <error>Files of the repository belong to another uid than that of the database user.</error>
+    /// <error>Files of the repository belong to a uid other than that of the database user.</error>
     public DrException RepositoryOwnerDiffers(string owner, string file, Dictionary<string, string> numbers)
     {
         var own = numbers.GetValueOrDefault(node.Name);
@@ -68,7 +68,7 @@ internal sealed class RepositoryAccess(DeploymentSession deployment, INode node,
         {
             _ when owner == own => $"Run chmod u+rwx {file}, and check whether the export is read-only.",
             null => $"Make sure that no other host uses the repository as uid {owner}. Then {chown}.",
-            _ => $"Do not change the owner of the repository: that shuts the other node out. Give {User} the uid "
+            _ => $"Do not change the owner of the repository: that locks the other node out. Give {User} the uid "
                 + $"{common} on {node.Name}: stop the service that runs PostgreSQL, move a user that has this uid to "
                 + $"a free one, run usermod -u {common} {User}, and "
                 + $"find / -xdev -uid {own} -exec chown -h {User} {{}} + for each local disk.",
@@ -76,7 +76,7 @@ internal sealed class RepositoryAccess(DeploymentSession deployment, INode node,
         return DrException.Of(
             DrErrorKind.Permission,
             node.Name,
-            $"Checking the access to repository {repository.Number}",
+            $"Checking access to repository {repository.Number}",
             $"{file} belongs to uid {owner}, and {User} has uid "
                 + string.Join(", ", numbers.Select(one => $"{one.Value} on {one.Key}")),
             remedy);
@@ -86,7 +86,7 @@ internal sealed class RepositoryAccess(DeploymentSession deployment, INode node,
     private DrException RepositoryStale() => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,
-        $"Checking the access to repository {repository.Number}",
+        $"Checking access to repository {repository.Number}",
         "the file handle of the mount is stale: the server has removed or replaced the exported directory",
         $"Run Dismount-PgBackRestRepository {node.Name} -Repository {repository.Number} -Force, "
             + "then Mount-PgBackRestRepository.")

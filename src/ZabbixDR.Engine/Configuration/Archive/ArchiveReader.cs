@@ -143,7 +143,7 @@ internal sealed class ArchiveReader : IAsyncDisposable
         ArchiveTree tree, ManifestEntry entry, long left, CancellationToken cancellation)
     {
         var member = await _scanner.NextAsync(cancellation).ConfigureAwait(false)
-            ?? throw new InvalidDataException($"{entry.Path} is missing, although the manifest has it");
+            ?? throw new InvalidDataException($"{entry.Path} is missing, although the manifest lists it");
         var found = tree.Add(member) with { Sha256 = entry.Sha256 };
         if (left < 0)
         {
@@ -152,7 +152,7 @@ internal sealed class ArchiveReader : IAsyncDisposable
 
         return found == entry
             ? member
-            : throw new InvalidDataException($"{found.Path} is not as the manifest describes {entry.Path}");
+            : throw new InvalidDataException($"{found.Path} does not match the manifest's entry for {entry.Path}");
     }
 
     private static async Task<TarMember> CompareContentAsync(
@@ -161,7 +161,7 @@ internal sealed class ArchiveReader : IAsyncDisposable
         var hash = await member.Content.Sha256Async(cancellation).ConfigureAwait(false);
         return entry.Type != ManifestEntryType.File || hash == entry.Sha256
             ? member
-            : throw new InvalidDataException($"the SHA-256 of {entry.Path} is not that of the manifest");
+            : throw new InvalidDataException($"the SHA-256 of {entry.Path} does not match the manifest");
     }
 
     private async Task<TarMember?> RequireEndAsync(CancellationToken cancellation) =>
@@ -194,6 +194,6 @@ internal sealed class ArchiveReader : IAsyncDisposable
         null,
         $"Reading {Path.GetFileName(path)}",
         cause.Message,
-        "Use another one (Get-DrConfigurationBackup), or make a new one. Check the disk of this one.",
+        "Use another archive (Get-DrConfigurationBackup), or create a new one. Check the disk that holds this one.",
         cause);
 }

@@ -119,7 +119,7 @@ internal static class ArchiveSeal
         DrErrorKind.InvalidInput,
         null,
         "Reading configuration.key",
-        $"it has {length} characters, and a key under {ShortestKey} can be guessed",
+        $"it has {length} characters, and a key shorter than {ShortestKey} can be guessed",
         "Make a random one with: openssl rand -hex 32. Keep a copy outside the deployment: without it, nobody can open "
         + "the archives.");
 }

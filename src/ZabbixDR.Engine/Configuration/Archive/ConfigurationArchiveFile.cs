@@ -74,7 +74,7 @@ internal static class ConfigurationArchiveFile
         null,
         $"Opening {Path.GetFileName(name)}",
         "it is encrypted, and the topology has no configuration.key",
-        "Set the key that it was made with.");
+        "Set the key that it was encrypted with.");
 
     /// <summary>The error for an archive that the key of the topology does not protect.</summary>
     /// <error>The topology has a configuration.key, but the archive is not encrypted.</error>
@@ -83,13 +83,13 @@ internal static class ConfigurationArchiveFile
         null,
         $"Opening {Path.GetFileName(name)}",
         "the topology has a configuration.key, but the archive is not encrypted: anybody could have changed it",
-        "Make a new archive with Backup-DrConfiguration. To open this one, use a topology file without the key.");
+        "Create a new archive with Backup-DrConfiguration. To open this one, use a topology file without the key.");
 
     /// <error>The encrypted archive was changed or damaged, or the key is wrong.</error>
     private static DrException ConfigurationArchiveChanged(string name) => DrException.Of(
         DrErrorKind.InvalidData,
         null,
         $"Opening {Path.GetFileName(name)}",
-        "it was changed or damaged since it was written, or configuration.key is not the key that it was made with",
-        "Use another copy of the archive (Get-DrConfigurationBackup), or the former key.");
+        "it was changed or damaged since it was written, or configuration.key is not the key that encrypted it",
+        "Use another copy of the archive (Get-DrConfigurationBackup), or the previous key.");
 }

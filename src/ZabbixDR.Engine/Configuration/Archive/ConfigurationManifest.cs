@@ -26,7 +26,7 @@ internal sealed record ConfigurationManifest(
     public const int CurrentFormat = 3;
 
     /// <summary>What the user should know about an archive without a manifest.</summary>
-    public const string Inferred = "It has no manifest: a script made it. Nothing tells whether it is complete, "
+    public const string Inferred = "It has no manifest: a script created it. It is unknown whether it is complete, "
         + "or which packages and units its host had.";
 
     /// <summary>Whether the archive has no manifest, and this one was inferred from its files.</summary>

@@ -150,13 +150,13 @@ public sealed class ConfigurationComparison
     internal static ManifestNode Find(ConfigurationManifest manifest, string archive, INode node) =>
         manifest.Find(node.Name) ?? throw ConfigurationNotArchived(archive, node);
 
-    /// <error>The configuration archive has no file of this node.</error>
+    /// <error>The configuration archive has no files from this node.</error>
     private static DrException ConfigurationNotArchived(string archive, INode node) => DrException.Of(
         DrErrorKind.NotFound,
         node.Name,
         $"Looking for its configuration in {archive}",
-        "the archive has no file of this node",
-        "It may have been off when the backup was made. Without -ArchivePath, the newest archive that has its files "
-            + "is used. If there is none, run Backup-DrConfiguration while the node is on. If the node is lost, "
+        "the archive has no files from this node",
+        "It may have been down when the backup was taken. Without -ArchivePath, the newest archive with its files "
+            + "is used. If there is none, run Backup-DrConfiguration while the node is up. If the node is lost, "
             + "remove it from the topology file, recover the others, and then add it as a new node.");
 }

@@ -53,7 +53,7 @@ internal static class TextDifference
             before, after, ignoreWhiteSpace: false, ignoreCase: false, LineChunker.Instance);
         if (found.DiffBlocks.Count == 0)
         {
-            return "(only the ends of the lines differ)";
+            return "(only the line endings differ)";
         }
 
         var (old, changed) = (SecretText.Of(found.PiecesOld), SecretText.Of(found.PiecesNew));

@@ -18,7 +18,7 @@ internal sealed record LostFile(string Node, string Path, string Archive)
         let nodes = string.Join(", ", same)
         select $"{nodes} no longer {(same.Count() == 1 ? "has" : "have")} {same.Key.Path}. "
             + "If it is not needed, add it to configuration.exclude. "
-            + $"To put it back: Restore-DrConfiguration {nodes} -Path {same.Key.Path} -ArchivePath {same.Key.Archive}";
+            + $"To restore it: Restore-DrConfiguration {nodes} -Path {same.Key.Path} -ArchivePath {same.Key.Archive}";
 
     /// <summary>Compares the nodes with all older archives.</summary>
     /// <param name="archives">The archives of the deployment.</param>

@@ -42,13 +42,13 @@ internal sealed record PathProbe(
 
         var present = found.Select(path => path.Number).ToHashSet();
         var missing = asked.Where((_, index) => !present.Contains(index + 1)).ToList();
-        var links = found.Where(path => path.Kind == Dangling).Select(path => $"{path.Path} is a link to nothing");
+        var links = found.Where(path => path.Kind == Dangling).Select(path => $"{path.Path} is a broken symbolic link");
         return new PathProbe(
             TopMost([.. found.Select(path => path.Path).Distinct(StringComparer.Ordinal)]),
             [.. missing.Where(path => path.Optional).Select(path => path.Path)],
             [
                 .. missing.Where(path => !path.Optional)
-                    .Select(path => $"{path.Path} does not exist, and this node should have it"),
+                    .Select(path => $"{path.Path} does not exist, but this node should have it"),
                 .. links,
             ])
         {

@@ -121,7 +121,7 @@ internal static class ScriptedArchive
         plain.Position = 0;
         return plain.Length > 0 && BinaryPrimitives.ReadUInt32LittleEndian(buffer) == plain.Length
             ? plain
-            : throw new InvalidDataException("its end is missing");
+            : throw new InvalidDataException("it is truncated");
     }
 
     /// <error>The file is not a configuration archive that the module can use.</error>
@@ -129,6 +129,6 @@ internal static class ScriptedArchive
         DrErrorKind.Precondition,
         null,
         $"Reading {Path.GetFileName(path)}",
-        $"Backup-DrConfiguration did not make it, and {found}",
+        $"Backup-DrConfiguration did not create it, and {found}",
         "Unpack it with tar.");
 }

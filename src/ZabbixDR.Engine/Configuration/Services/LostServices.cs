@@ -17,7 +17,7 @@ internal sealed record LostServices(string Node, IReadOnlyList<string> Units, st
 
     private string Kept => Archive is null
         ? "The older archive is not in this directory"
-        : $"The archive in use for this node stays {Path.GetFileName(Archive)}";
+        : $"The archive in use for this node is still {Path.GetFileName(Archive)}";
 
     public static CmdletCall Rebuild(string node) => new CmdletCall("Restore-DrSite").With("Node", node);
 

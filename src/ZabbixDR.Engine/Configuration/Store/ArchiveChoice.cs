@@ -32,7 +32,7 @@ internal sealed class ArchiveChoice(INode node, DrTopology topology)
     public string Reason => _lost.Count == 0
         ? $"Newer archives do not have the files of {node.Name}."
         : $"Newer archives do not have {string.Join(", ", _lost)} of {node.Name}. "
-            + $"If that is as it should be: -ArchivePath {_newest}.";
+            + $"If that is intended: -ArchivePath {_newest}.";
 
     /// <summary>Considers the next archive. They come newest first.</summary>
     /// <param name="path">The path of the archive.</param>

@@ -22,7 +22,7 @@ public sealed class ArchiveStore(ConfigurationArchives archives, string director
     /// <inheritdoc/>
     public override string WhySpared =>
         "it is the newest complete or usable archive there, or the newest one with the services and files of a node"
-        + (Repositories.Count > 0 ? ", or it fits a backup of that repository" : "")
+        + (Repositories.Count > 0 ? ", or it matches a backup of that repository" : "")
         + (archives.Topology.PgBackRest?.Repositories.Any(one => one.KeepsBackups) is true
             ? ", or a kept backup needs it"
             : "");
@@ -47,12 +47,12 @@ public sealed class ArchiveStore(ConfigurationArchives archives, string director
     }
 
     /// <summary>The error for a name that no archive has.</summary>
-    /// <error>No place that was read has a configuration archive with this name.</error>
+    /// <error>None of the locations searched has a configuration archive with this name.</error>
     public static DrException ConfigurationBackupMissing(string name) => DrException.Of(
         DrErrorKind.NotFound,
         null,
         $"Looking for the configuration archive {name}",
-        "none of the places that were read has it",
+        "it is in none of the locations that were searched",
         "Get-DrConfigurationBackup lists the existing archives. "
             + "Use -Directory for another directory on the management host.");
 
@@ -185,7 +185,7 @@ public sealed class ArchiveStore(ConfigurationArchives archives, string director
         DrErrorKind.InvalidData,
         node,
         $"Verifying the copy {path}",
-        "its SHA-256 is not that of the archive",
+        "its SHA-256 does not match the archive",
         "Remove the copy. Check the memory and the storage of that node.");
 
     /// <error>The archive contains the SSH key or configuration.key, so it is not copied into a repository.</error>

@@ -110,13 +110,13 @@ internal sealed class ConfigurationRetention(
     private static bool IsComplete(DrConfigurationBackup backup) =>
         backup.Status == DrConfigurationBackupStatus.Complete;
 
-    /// <error>A place has no usable configuration archive, so none was removed there.</error>
+    /// <error>A location has no usable configuration archive, so none was removed there.</error>
     private static DrException ConfigurationBackupNoneUsable(string? node, int selected) => DrException.Of(
         DrErrorKind.Precondition,
         node,
         "Removing old configuration archives",
-        $"no archive there can be used; the {selected} selected ones stay",
-        "Get-DrConfigurationBackup | Test-DrConfigurationBackup gives the reasons. Make a new one with "
+        $"no archive there can be used; the {selected} selected ones are kept",
+        "Get-DrConfigurationBackup | Test-DrConfigurationBackup gives the reasons. Create a new one with "
         + "Backup-DrConfiguration.");
 
     /// <error>The kept backup sets could not be read, so no configuration archive was removed.</error>
@@ -124,7 +124,7 @@ internal sealed class ConfigurationRetention(
         DrErrorKind.Precondition,
         node,
         "Removing old configuration archives",
-        $"all stay, because it is not known which ones the kept backups need: {failure.Finding}",
+        $"none was removed, because it is not known which ones the kept backups need: {failure.Finding}",
         "Get-PgBackRestBackup shows which repository cannot be read, and why.");
 
     /// <error>The archive to remove is not in the directory of the archives.</error>
@@ -132,6 +132,6 @@ internal sealed class ConfigurationRetention(
         DrErrorKind.NotFound,
         backup.Node,
         $"Removing the configuration archive {backup.Path}",
-        "it is not in the directory there",
+        "it is not in the archive directory there",
         "Get-DrConfigurationBackup lists the archives: give both commands the same -Directory.");
 }

@@ -76,11 +76,11 @@ internal static class SealedCopy
         return present is not null && SHA256.HashData(present).AsSpan().SequenceEqual(SHA256.HashData(content));
     }
 
-    /// <error>A copy in a repository was changed or damaged, or was made with another key.</error>
+    /// <error>A copy in a repository was changed or damaged, or was encrypted with another key.</error>
     private static DrException RepositoryCopyRefused(string name) => DrException.Of(
         DrErrorKind.InvalidData,
         null,
         $"Verifying {name} from the repository",
-        "it was made with another key, or it was changed or damaged since",
-        "Nothing of it was used.");
+        "it was encrypted with another key, or it has since been changed or damaged",
+        "None of its content was used.");
 }

@@ -95,10 +95,10 @@ internal sealed record TopologyCopy(string Name, IReadOnlyDictionary<string, byt
             : null;
         return found switch
         {
-            null => throw TopologyCopyUnusable(name, "it is no copy of a topology"),
-            { Version: not Version } => throw TopologyCopyUnusable(name, "a later version of ZabbixDR has made it"),
+            null => throw TopologyCopyUnusable(name, "it is not a copy of a topology"),
+            { Version: not Version } => throw TopologyCopyUnusable(name, "a later version of ZabbixDR created it"),
             { StoredAs: var own } when own != name => throw TopologyCopyUnusable(name, $"it was stored as {own}"),
-            _ when !files.Keys.All(IsWithin) => throw TopologyCopyUnusable(name, "a path leads out of its folder"),
+            _ when !files.Keys.All(IsWithin) => throw TopologyCopyUnusable(name, "a path points outside its folder"),
             var manifest => new(manifest.Topology, files),
         };
     }
@@ -128,7 +128,7 @@ internal sealed record TopologyCopy(string Name, IReadOnlyDictionary<string, byt
 
     /// <error>A copy of the topology in a repository was renamed, or has an unknown format.</error>
     private static DrException TopologyCopyUnusable(string name, string why) => DrException.Of(
-        DrErrorKind.InvalidData, null, $"Opening {name} from the repository", why, "Nothing of it was used.");
+        DrErrorKind.InvalidData, null, $"Opening {name} from the repository", why, "None of its content was used.");
 
     private sealed record Manifest(int Version, string StoredAs, string Topology);
 }

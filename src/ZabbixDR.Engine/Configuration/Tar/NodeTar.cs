@@ -189,7 +189,7 @@ internal static class NodeTar
         node.Name,
         "Reading configuration files",
         $"no data arrived for {node.Limits.Scale(StallLimit).TotalSeconds:0} s",
-        "Check whether the host or its storage hangs, then back up again.");
+        "Check whether the host or its storage is hung, then retry the backup.");
 
     /// <error>The transfer of a node's configuration files was interrupted or invalid.</error>
     internal static DrException ConfigurationStreamBroken(string node, Exception cause) => DrException.Of(
@@ -197,6 +197,6 @@ internal static class NodeTar
         node,
         "Reading configuration files",
         cause.Message,
-        "Back up again. If the error stays, run tar on the node by hand and check its output.",
+        "Retry the backup. If the error persists, run tar on the node by hand and check its output.",
         cause);
 }

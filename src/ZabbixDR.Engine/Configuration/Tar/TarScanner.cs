@@ -75,7 +75,7 @@ internal sealed class TarScanner
         var size = attributes.TryGetValue("size", out var large) ? (long)Decimal(large, 0, long.MaxValue) : fields.Size;
         if (fields.Type != ManifestEntryType.File && size > 0)
         {
-            throw new InvalidDataException("an entry that is no file has content");
+            throw new InvalidDataException("an entry that is not a file has content");
         }
 
         return new TarMember
@@ -131,7 +131,7 @@ internal sealed class TarScanner
         }
         catch (EndOfStreamException error)
         {
-            throw new EndOfStreamException("the tar stream ends without an end mark", error);
+            throw new EndOfStreamException("the tar stream ends without an end marker", error);
         }
     }
 

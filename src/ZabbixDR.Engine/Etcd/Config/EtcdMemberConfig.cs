@@ -91,7 +91,7 @@ internal sealed record EtcdMemberConfig(
                 node,
                 unit,
                 $"force-new-cluster is on in {startup.ConfigFile ?? unit}, so each start removes all other members",
-                "Remove that setting: a recovery sets it for one start by itself. If it is in an archive, take an "
+                "Remove that setting: a recovery sets it automatically for one start. If it is in an archive, use an "
                 + "older one, or give the new host a drop-in for the unit that names a corrected file.");
         }
 

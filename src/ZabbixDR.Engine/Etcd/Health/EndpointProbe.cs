@@ -7,7 +7,7 @@ namespace ZabbixDR.Engine.Etcd.Health;
 /// <summary>Probes one member: reads its status, and proves with a linearizable read that it has a quorum.</summary>
 internal static class EndpointProbe
 {
-    private const string NoLeader = "It knows no leader: there is no quorum.";
+    private const string NoLeader = "It has no leader: there is no quorum.";
 
     /// <summary>
     /// Probes the member. Its failure is part of the result; only a missing file or secret on this machine throws.

@@ -137,7 +137,7 @@ public sealed class EtcdMembership
         var survey = await _survey(cancellation).ConfigureAwait(false);
         survey.RequireUndisputed(tried);
         var voice = survey.Best ?? throw survey.NoMember(
-            tried, "Changes of the members need a quorum: start the missing members.");
+            tried, "Membership changes need a quorum: start the missing members.");
         return (survey, await ListAsync(_find(voice.Name), linearizable: true, cancellation).ConfigureAwait(false));
     }
 

@@ -44,28 +44,28 @@ internal static class SnapshotErrors
             cause.Kind is DrErrorKind.Remote ? DrErrorKind.Unreachable : cause.Kind,
             target.Name,
             $"Receiving the snapshot from {target.Endpoint}",
-            $"the stream broke after {size}: {EtcdErrors.Innermost(cause.InnerException ?? cause)}",
+            $"the transfer was interrupted after {size}: {EtcdErrors.Innermost(cause.InnerException ?? cause)}",
             "No file was kept. Check with Test-EtcdEndpoint whether the member is up, and try again: if it is not, "
             + "another member is chosen.",
             cause);
     }
 
-    /// <error>The received etcd snapshot has another SHA-256 than the member sent.</error>
+    /// <error>The received etcd snapshot does not match the SHA-256 that the member sent.</error>
     public static DrException SnapshotChecksumWrong(
         EtcdTarget target, long size, SnapshotDigest digest) => DrException.Of(
         DrErrorKind.InvalidData,
         target.Name,
         $"Checking the snapshot of {ByteSize.ToText(size)} received from {target.Endpoint}",
         $"its SHA-256 is {digest.Actual}, but the member sent {digest.Expected}",
-        "No file was kept. Try again. If the error comes back, check the memory and the storage of the member and of "
+        "No file was kept. Try again. If the error recurs, check the memory and the storage of the member and of "
         + "the management host.");
 
-    /// <error>The received etcd snapshot has the right checksum, but its database is invalid.</error>
+    /// <error>The received etcd snapshot has the correct checksum, but its database is invalid.</error>
     public static DrException SnapshotUnsound(EtcdTarget target, string reason) => DrException.Of(
         DrErrorKind.InvalidData,
         target.Name,
         $"Checking the snapshot received from {target.Endpoint}",
-        $"its checksum is right, but {reason}",
+        $"its checksum is correct, but {reason}",
         "No file was kept. Take the snapshot from another member with -Endpoint, and check this member's log.");
 
     /// <error>The etcd snapshot could not be written on the management host.</error>

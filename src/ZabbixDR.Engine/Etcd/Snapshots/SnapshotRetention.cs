@@ -32,12 +32,12 @@ internal sealed class SnapshotRetention(IReadOnlyList<EtcdSnapshotFile> all) : B
             && Path.GetFileName(one.Path) == Path.GetFileName(file.Path))
         .Max(one => one.Revision);
 
-    /// <error>A place has no valid etcd snapshot, so none was removed there.</error>
+    /// <error>A location has no valid etcd snapshot, so none was removed there.</error>
     private static DrException SnapshotNoneValid(string? node, int selected) => DrException.Of(
         DrErrorKind.Precondition,
         node,
         "Removing old etcd snapshots",
-        $"no snapshot there could be verified as valid; the {selected} selected ones stay",
+        $"no snapshot there could be verified as valid; the {selected} selected ones are kept",
         "Check them with Get-EtcdSnapshot -Verify, and take a new one with Save-EtcdSnapshot.");
 
     /// <error>The etcd snapshot to remove is not in the snapshot directory.</error>
@@ -46,6 +46,6 @@ internal sealed class SnapshotRetention(IReadOnlyList<EtcdSnapshotFile> all) : B
         file.Node,
         $"Removing the etcd snapshot {file.Path}",
         "it is not in the snapshot directory there",
-        "Give this command the same -Directory as Get-EtcdSnapshot. On nodes, it removes files only in the places "
+        "Give this command the same -Directory as Get-EtcdSnapshot. On nodes, it removes files only in the locations "
         + "that etcd.snapshots names.");
 }

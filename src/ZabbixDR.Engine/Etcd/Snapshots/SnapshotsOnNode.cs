@@ -98,7 +98,7 @@ internal static class SnapshotsOnNode
         not SnapshotHash.ChecksumSize => file with
         {
             Status = EtcdSnapshotStatus.Truncated,
-            Reason = "Its size is not that of a database with a checksum: it is truncated. Do not restore from it.",
+            Reason = "Its size does not match a database with a checksum: it is truncated. Do not restore from it.",
         },
         _ when sums[..HashDigits] == sums[HashDigits..] => file with { Status = EtcdSnapshotStatus.Valid },
         _ => file with

@@ -277,7 +277,7 @@ internal sealed class EtcdConnection : IDisposable
             if ((await MetricsAsync(cancellation).ConfigureAwait(false))?.HasLeader == false)
             {
                 throw EtcdErrors.EtcdLoginNeedsQuorum(
-                    Target, tried, "the member requires a login, but knows no leader", failure);
+                    Target, tried, "the member requires a login, but has no leader", failure);
             }
 
             await AuthenticateAsync(cancellation).ConfigureAwait(false);

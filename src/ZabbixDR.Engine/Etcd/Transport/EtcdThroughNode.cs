@@ -96,6 +96,6 @@ public static class EtcdThroughNode
         node.Name,
         $"Listing etcd's members at {endpoint}",
         $"the answer is not a list of members ({cause.Message})",
-        "Check whether another program than etcd listens there.",
+        "Check whether a program other than etcd is listening there.",
         cause);
 }

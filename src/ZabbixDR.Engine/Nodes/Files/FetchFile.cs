@@ -86,7 +86,7 @@ internal static class FetchFile
         "there is no such file",
         "Get-EtcdSnapshot and Get-DrConfigurationBackup list the copies on the nodes.");
 
-    /// <error>A fetched file has another SHA-256 than the file on the node.</error>
+    /// <error>A fetched file does not match the SHA-256 of the file on the node.</error>
     private static DrException CopyWrong(string node, string path, string expected, string found) => DrException.Of(
         DrErrorKind.InvalidData,
         node,

@@ -29,7 +29,7 @@ internal static class NodeFileErrors
         "it is not absolute, ends with a slash, or contains a NUL",
         "Give the absolute path.");
 
-    /// <error>A file on a node exceeds the size limit for its kind.</error>
+    /// <error>A file on a node exceeds the size limit for its type.</error>
     public static DrException NodeFileTooLarge(string node, string path, long limit) => DrException.Of(
         DrErrorKind.InvalidData,
         node,

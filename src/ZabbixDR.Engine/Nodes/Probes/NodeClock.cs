@@ -56,5 +56,5 @@ public sealed record NodeClock(TimeSpan Skew, TimeSpan Uncertainty)
         node.Name,
         "Reading the clock",
         $"date printed '{answer}'",
-        "Check that date on the node is the one of GNU coreutils.");
+        "Check that date on the node is the GNU coreutils version.");
 }

@@ -31,7 +31,7 @@ public static class NodeIdentity
         }
     }
 
-    /// <error>The host at the node's address has another machine id than the topology says.</error>
+    /// <error>The machine id of the host at the node's address does not match the topology.</error>
     private static DrException OtherMachine(INode node, string expected, string found) => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,

@@ -54,17 +54,17 @@ public sealed class SecretReader
         }
     }
 
-    /// <error>A secret is not in the place that the topology names.</error>
+    /// <error>A secret is not in the location that the topology names.</error>
     private static DrException SecretMissing(
         SecretReference reference, string purpose, string found, Exception? cause) => DrException.Of(
         DrErrorKind.Precondition,
         null,
         $"Reading {purpose} from {reference}",
         found,
-        "Provide the secret there, or set another place in the topology file.",
+        "Provide the secret there, or set another location in the topology file.",
         cause);
 
-    /// <error>Other users than its owner can read or write the file of a secret.</error>
+    /// <error>Users other than its owner can read or write the file of a secret.</error>
     private static DrException SecretExposed(SecretReference reference, string purpose) => DrException.Of(
         DrErrorKind.Precondition,
         null,

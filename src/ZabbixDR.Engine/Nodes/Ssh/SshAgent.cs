@@ -73,7 +73,7 @@ internal sealed class SshAgent(string address, TimeSpan limit)
             }
             catch (TimeoutException error)
             {
-                throw new IOException("nothing listens at the pipe", error);
+                throw new IOException("nothing is listening on the pipe", error);
             }
         }
     }

@@ -45,7 +45,7 @@ internal static class SshConfigErrors
         "Make the file readable, or set access.sshConfigFile in the topology file to another file or to none.",
         cause);
 
-    /// <error>Other users than its owner can write to an ssh_config file.</error>
+    /// <error>Users other than its owner can write to an ssh_config file.</error>
     public static DrException SshConfigUnsafe(string file) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -66,7 +66,7 @@ internal static class SshConfigErrors
         DrErrorKind.InvalidInput,
         null,
         $"Reading {jump.Place}",
-        $"the jump hosts of \"{jump.Text}\" have jump hosts themselves, too many or in a loop",
+        $"the jump hosts of \"{jump.Text}\" are nested too deeply, or form a loop",
         "Set ProxyJump none for the first jump host.");
 
     /// <error>A ProxyJump line in ssh_config is invalid.</error>

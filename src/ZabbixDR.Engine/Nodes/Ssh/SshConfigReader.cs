@@ -240,7 +240,7 @@ internal sealed partial class SshConfigReader
         }
         catch (ArgumentException)
         {
-            throw SshConfigErrors.SshConfigInvalid(line, "a pattern of files");
+            throw SshConfigErrors.SshConfigInvalid(line, "a file name pattern");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

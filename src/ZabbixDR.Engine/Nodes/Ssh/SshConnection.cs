@@ -157,9 +157,9 @@ internal sealed class SshConnection : IDisposable
 
     private static string DescribeAccepted(SshTarget target, bool hasGreeted) => target switch
     {
-        { IsJump: true } => $"The jump host is on, and the state of {target.Node} is not known.",
-        _ when hasGreeted => "The host has accepted the connection, so it is on.",
+        { IsJump: true } => $"The jump host is up, but the state of {target.Node} is not known.",
+        _ when hasGreeted => "The host has accepted the connection, so it is powered on.",
         _ => $"No SSH greeting came from {target.Title}. If a TCP forwarder listens there for a host that is off, "
-            + "stop the forwarder. Otherwise the host has accepted the connection, so it is on.",
+            + "stop the forwarder. Otherwise the host has accepted the connection, so it is powered on.",
     };
 }

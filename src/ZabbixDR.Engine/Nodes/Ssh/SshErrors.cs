@@ -60,7 +60,7 @@ internal static class SshErrors
         _ => IdentityUnusable(target, problem),
     };
 
-    /// <error>Other users than its owner can read or write the private SSH key.</error>
+    /// <error>Users other than its owner can read or write the private SSH key.</error>
     public static DrException IdentityExposed(SshTarget target, string file) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -75,7 +75,7 @@ internal static class SshErrors
         null,
         $"Reading the private key {file}",
         "it is encrypted, and no passphrase is known",
-        "Set access.identityPassphrase in the topology file to the place of the passphrase"
+        "Set access.identityPassphrase in the topology file to the location of the passphrase"
             + " (env:NAME, file:PATH or vault:NAME), or add the key to ssh-agent.")
         .For(target.Node);
 
@@ -87,7 +87,7 @@ internal static class SshErrors
         null,
         $"Reading the private key {file}",
         $"the passphrase from {passphrase} is wrong",
-        "Correct the passphrase there, or set access.identityPassphrase in the topology file to another place."
+        "Correct the passphrase there, or set access.identityPassphrase in the topology file to another location."
             + " You can test a passphrase with ssh-keygen -y -f.")
         .For(target.Node);
 
@@ -97,13 +97,13 @@ internal static class SshErrors
         target.Node,
         $"Recording the new host key of {target.Title}",
         $"{file} on the management host: {cause.Message}",
-        "Make that file writable, or set access.knownHostsFile in the topology file to another one. Nobody logged in.",
+        "Make that file writable, or set access.knownHostsFile in the topology file to another one. No login was made.",
         cause);
 
     /// <error>The login shell on the node ended before the command began.</error>
     public static DrException LoginShellEnded(SshTarget target, ProcessEnd end, string printed)
     {
-        var reason = end.Signal is null ? $"ended with exit code {end.ExitCode}" : $"was ended by signal {end.Signal}";
+        var reason = end.Signal is null ? $"ended with exit code {end.ExitCode}" : $"was killed by signal {end.Signal}";
         return DrException.Of(
             DrErrorKind.Authentication,
             target.Node,
@@ -121,7 +121,7 @@ internal static class SshErrors
         $"Starting a command as {target.User}",
         $"the login succeeded, but the login shell did not start the command within {limit.TotalSeconds:0} s"
             + Printed(printed),
-        "Check on the host what the login waits for: a hanging home directory, a name service,"
+        "Check on the host what the login is waiting for: a hung home directory, a name service,"
             + " a line in .bashrc or .cshrc that reads input, or a lack of memory.",
         cause);
 
@@ -154,10 +154,10 @@ internal static class SshErrors
         target.Node,
         $"Logging in as {target.User} at {target.Title} with a key of the agent",
         cause.Message,
-        "Run ssh-add -l to see whether the agent is locked. It may also wait for a confirmation.",
+        "Run ssh-add -l to see whether the agent is locked. It may also be waiting for a confirmation.",
         cause);
 
-    /// <error>The host key of the node is in no known_hosts file.</error>
+    /// <error>The host key of the node is not in any known_hosts file.</error>
     private static DrException HostKeyUnknown(SshTarget target, string shown) => DrException.Of(
         DrErrorKind.Authentication,
         target.Node,
@@ -208,10 +208,10 @@ internal static class SshErrors
             $"Logging in as {target.User}{place} with {Credentials(target)}",
             cause.Message + skipped,
             UserCertificate.FilesOf(target).FirstOrDefault() is { } certificate
-                ? $"See with ssh-keygen -Lf {ShellQuoting.Quote([certificate])} whether it is still valid, and has "
+                ? $"Check with ssh-keygen -Lf {ShellQuoting.Quote([certificate])} whether it is still valid, and has "
                   + $"the principal {target.User}. The host must trust its CA, or have the key in authorized_keys."
                 : $"Check that the public key is in {target.User}'s authorized_keys there{password}. "
-                  + "The topology file names user and key in access.user and access.identityFile.",
+                  + "The topology file sets the user and the key in access.user and access.identityFile.",
             cause);
     }
 
@@ -221,7 +221,7 @@ internal static class SshErrors
         target.IsJump ? null : target.Node,
         $"Connecting to {target.Title}",
         $"no answer within {target.ConnectTimeout.TotalSeconds:0.#} s",
-        "Check that the host is up, that the network does not drop packets, and that the SSH server does not hang.",
+        "Check that the host is up, that the network is not dropping packets, and that the SSH server is not hung.",
         cause).For(target.Node).CausedBy(new ErrorCause.NoSshLogin(IsSilent: !target.IsJump));
 
     /// <error>The connection to the node's SSH server failed.</error>
@@ -237,7 +237,7 @@ internal static class SshErrors
                     + " for up to ten minutes (PerSourcePenalties).",
             _ when IsNameUnresolved(cause) =>
                 "Check the name and this machine's DNS servers, or add the name to its hosts file.",
-            _ => "Check that the host is up and that its SSH server runs on that port.",
+            _ => "Check that the host is up and that its SSH server is listening on that port.",
         },
         cause).For(target.Node).CausedBy(new ErrorCause.NoSshLogin(IsSilent: !target.IsJump));
 
@@ -262,5 +262,5 @@ internal static class SshErrors
     private static string Keys(SshTarget target) => string.Join(", ", target.IdentityFiles);
 
     private static string Files(KnownHosts knownHosts) =>
-        knownHosts.Files.Count > 0 ? string.Join(", ", knownHosts.Files) : "no file of known hosts";
+        knownHosts.Files.Count > 0 ? string.Join(", ", knownHosts.Files) : "no known_hosts file";
 }

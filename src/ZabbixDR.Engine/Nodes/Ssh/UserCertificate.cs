@@ -33,7 +33,7 @@ internal sealed class UserCertificate : IPrivateKeySource
             .Where(one => one.Name != "ssh-rsa" && !one.Name.EndsWith(Suffix, StringComparison.Ordinal))
             .FirstOrDefault(one => certificate.AsSpan().IndexOf(FieldsOf(one.Data)) > 0);
         return signer is null
-            ? throw new FormatException($"{file} is no certificate of a key that is in use")
+            ? throw new FormatException($"{file} is not a certificate for a key that is in use")
             : new(signer, certificate);
     }
 

@@ -140,7 +140,7 @@ public static class SocketRelay
         node.Name,
         $"Connecting to {target}",
         answer,
-        "Check that the service runs and listens there.");
+        "Check that the service is running and listening there.");
 
     /// <error>The relay to a socket on the node failed. The state of the service is unknown.</error>
     private static DrException SocketFailed(INode node, string target, string answer) => DrException.Of(
@@ -148,7 +148,7 @@ public static class SocketRelay
         node.Name,
         $"Connecting to {target}",
         answer.Length > 0 ? answer : "the relay on the node ended without an answer",
-        "This does not show whether the service runs. Check it on the node.");
+        "This does not show whether the service is running. Check it on the node.");
 
     /// <error>The user may not connect to a socket on the node.</error>
     private static DrException SocketForbidden(
@@ -165,6 +165,6 @@ public static class SocketRelay
         node.Name,
         $"Connecting to {target}",
         $"there was no answer within {node.Limits.Client.TotalSeconds:0} s",
-        "Check on the node what it waits for: a hanging service, a firewall that drops packets, or a lack of memory.",
+        "Check on the node what it is waiting for: a hung service, a firewall that drops packets, or a lack of memory.",
         cause);
 }

@@ -9,7 +9,7 @@ internal static class UnitErrors
         node,
         $"Starting the unit {there.Name}",
         $"the node already has a unit with that name, which is {there.State}; nothing was started",
-        "Follow that unit. If it has ended and you do not need its result, forget it.");
+        "Monitor that unit. If it has finished and you do not need its result, remove it.");
 
     /// <error>A transient unit could not be started on the node.</error>
     public static DrException UnitNotStarted(string node, UnitRequest request, DrException cause) => DrException.Of(
@@ -21,13 +21,13 @@ internal static class UnitErrors
             + $" Read the journal (journalctl -u {request.Name}).",
         cause);
 
-    /// <error>A transient unit cannot be removed, because it still runs.</error>
+    /// <error>A transient unit cannot be removed, because it is still running.</error>
     public static DrException UnitStillRuns(string node, UnitName name) => DrException.Of(
         DrErrorKind.Busy,
         node,
-        $"Forgetting the unit {name}",
-        "it still runs",
-        "Wait for its end, or cancel it.");
+        $"Removing the unit {name}",
+        "it is still running",
+        "Wait for it to finish, or cancel it.");
 
     /// <error>The state of a transient unit cannot be read.</error>
     public static DrException UnitUnreadable(string node, UnitName name, string said) => DrException.Of(

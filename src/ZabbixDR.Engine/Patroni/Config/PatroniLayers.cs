@@ -134,7 +134,7 @@ internal sealed class PatroniLayers
         DrErrorKind.InvalidData,
         node,
         $"Reading {path}",
-        $"line {line} is not valid YAML of a Patroni member",
+        $"line {line} is not valid YAML for a Patroni member",
         "Correct the file; patroni --validate-config shows its errors.",
         cause);
 }

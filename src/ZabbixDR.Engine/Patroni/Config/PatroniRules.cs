@@ -56,8 +56,8 @@ internal static class PatroniRules
         if (ttl < shortest && timeouts.Any(desired.ContainsKey))
         {
             yield return $"ttl ({ttl} s) must be at least loop_wait + 2 × retry_timeout "
-                + $"({loop} + 2 × {retry} = {shortest} s): otherwise the leader's lock expires while the leader still "
-                + "retries, and Patroni lowers loop_wait and retry_timeout by itself";
+                + $"({loop} + 2 × {retry} = {shortest} s): otherwise the leader's lock expires while the leader is "
+                + "still retrying, and Patroni lowers loop_wait and retry_timeout automatically";
         }
 
         foreach (var (name, value) in desired["postgresql"]?["parameters"] as JsonObject ?? [])

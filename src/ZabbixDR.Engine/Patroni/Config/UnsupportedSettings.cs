@@ -16,7 +16,8 @@ internal static class UnsupportedSettings
         _ when hasSection("citus") => "Patroni manages a group of a Citus cluster",
         _ when hasSection("etcd3") => null,
         { } store => $"Patroni's DCS is {store}, and not etcd",
-        _ when hasSection("etcd") => "Patroni uses etcd's API v2 (section etcd, not etcd3), whose keys no snapshot has",
+        _ when hasSection("etcd") =>
+            "Patroni uses etcd's API v2 (section etcd, not etcd3), whose keys are in no snapshot",
         _ => null,
     };
 }

@@ -129,7 +129,7 @@ internal static class PatroniReading
             },
             State = PatroniState.Unknown,
             IsAnswering = false,
-            Reason = reader is null ? null : "The DCS does not know it.",
+            Reason = reader is null ? null : "It is not registered in the DCS.",
         };
 
     // A member's own status is newer than its record in the DCS.

@@ -56,6 +56,6 @@ internal sealed record PatroniSync(string? Leader, IReadOnlyList<string> Standby
         }
 
         return $"/sync requires that {Quorum + 1} of {string.Join(", ", Standbys)} answer, but only {voters} do: "
-            + "the silent ones may have commits that the others lack";
+            + "those that do not answer may have commits that the others lack";
     }
 }

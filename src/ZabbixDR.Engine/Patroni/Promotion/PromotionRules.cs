@@ -87,7 +87,7 @@ internal sealed class PromotionRules(PatroniCluster cluster, DcsKeys? keys, IRea
         _ when !IsRunning(member) => new(ObstacleKind.NotRunning, $"its PostgreSQL is {member.State}", SeeCluster),
         { Host: null } when cluster.AnsweredBy is not null => new(
             ObstacleKind.NotRunning,
-            "its Patroni does not reach etcd",
+            "its Patroni cannot reach etcd",
             $"Read Patroni's log on {member}, and check its route and login to etcd."),
         _ => null,
     };

@@ -35,7 +35,7 @@ internal sealed class ConfigurationLosses(ConfigurationText before, Configuratio
             if (old.ShortensWindow && @new.Archive == Retention.Unlimited)
             {
                 @new = @new with { Archive = null };
-                yield return $"{name} keeps the WAL of all its full backups, and no longer of only {old.ArchiveText}. "
+                yield return $"{name} keeps the WAL of all its full backups instead of only {old.ArchiveText}. "
                     + $"To keep less, set repo{repository}-retention-archive in pgbackrest.conf.";
             }
 
@@ -54,13 +54,13 @@ internal sealed class ConfigurationLosses(ConfigurationText before, Configuratio
         }
         else if (old.FullText is not null && @new.FullText is not null && old.Days.HasValue != @new.Days.HasValue)
         {
-            yield return $"{name} keeps {@new.FullText} instead of {old.FullText}. The next backup applies that.";
+            yield return $"{name} keeps {@new.FullText} instead of {old.FullText}. This applies from the next backup.";
         }
 
         if (@new.ShortensWindow && @new != old)
         {
             yield return $"{name} keeps the WAL of only {@new.ArchiveText} (repo{repository}-retention-archive). "
-                + "Older backups allow no point-in-time recovery.";
+                + "Older backups do not allow point-in-time recovery.";
         }
     }
 
@@ -79,7 +79,8 @@ internal sealed class ConfigurationLosses(ConfigurationText before, Configuratio
                 && old.TrimEnd('/') != @new.TrimEnd('/'))
             {
                 yield return SafeText.Of($"{name} changes from {old} to {@new}. The backups do not move with it, "
-                    + "and archiving fails until the new place has the stanza. Check the value in the topology file.");
+                    + "and archiving fails until the new location has the stanza. "
+                    + "Check the value in the topology file.");
             }
         }
     }

@@ -35,11 +35,11 @@ public sealed record KeepMark(DateTimeOffset? Until, string? Reason)
         (ReasonKey, Reason ?? ""),
     ];
 
-    /// <summary>"for good", or "until" and the time.</summary>
+    /// <summary>"indefinitely", or "until" and the time.</summary>
     internal string Period => PeriodOf(Until);
 
     internal static string PeriodOf(DateTimeOffset? until) =>
-        until is { } time ? $"until {time.UtcDateTime:u}" : "for good";
+        until is { } time ? $"until {time.UtcDateTime:u}" : "indefinitely";
 
     /// <summary>The mark of a set; null if it has none, or one that cannot be read.</summary>
     internal static KeepMark? Of(PgBackRestBackup set)

@@ -47,7 +47,7 @@ internal static class KeptSets
         return [.. sets.Select(set => With(set, [.. reasons[(set.Repository, set.Label)]]))];
     }
 
-    /// <summary>Says until when and why a set is kept, such as "kept for good: yearly audit".</summary>
+    /// <summary>Says until when and why a set is kept, such as "kept indefinitely: yearly audit".</summary>
     public static string Text(PgBackRestBackup set) => $"kept {KeepMark.PeriodOf(set.KeptUntil)}: {set.KeepReason}";
 
     /// <summary>Whether a mark keeps a set: its own, or that of a set that depends on it.</summary>

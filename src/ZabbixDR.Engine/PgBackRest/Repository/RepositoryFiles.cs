@@ -210,11 +210,11 @@ internal sealed record RepositoryFiles(INode Node, string? User, int Number, Sto
         }
     }
 
-    /// <error>A file that was stored in a repository does not come back as it was sent.</error>
+    /// <error>A file that was stored in a repository could not be read back unchanged.</error>
     private DrException RepositoryCopyWrong(string name, string said) => DrException.Of(
         DrErrorKind.InvalidData,
         Node.Name,
         $"Reading {name} back from repository {Number}",
-        $"it is missing, or has another SHA-256. {PgBackRestErrors.Printable(said)}",
+        $"it is missing, or its SHA-256 differs. {PgBackRestErrors.Printable(said)}",
         "Do not rely on this copy. Debug-DrDeployment checks the storage.");
 }

@@ -179,7 +179,7 @@ public static class RepositoryGuard
                 : $"Mount it: mount {directory}. If nothing should be mounted there, remove {SourceOf(repository)}.")
             .Advising(repository.Type == RepositoryType.Nfs ? [RepairCmdlets.Mount] : []);
 
-    /// <error>Another file system is mounted than the topology expects.</error>
+    /// <error>The mounted file system is not the one that the topology expects.</error>
     private static DrException RepositoryMountDiffers(
         string node, RepositorySettings repository, string expected, MountedFileSystem found) =>
         DrException.Of(

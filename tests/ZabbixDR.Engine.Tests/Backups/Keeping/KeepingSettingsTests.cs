@@ -92,7 +92,7 @@ public sealed class KeepingSettingsTests
 
         Assert.EndsWith(
             "keeps only 2 full backups. The next backup deletes the kept backups 20261201-000000F. "
-            + "These are deleted when the retention passes them: 20270108-000000F",
+            + "These are deleted once they are past the retention: 20270108-000000F",
             GuardChange.Describe(plan, new(2, null, null)),
             StringComparison.Ordinal);
         Assert.Equal("", GuardChange.Describe(Make(WithKeep(), "F2027-01-01").Plan(), new(2, null, null)));

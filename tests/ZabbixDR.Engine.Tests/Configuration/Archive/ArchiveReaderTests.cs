@@ -67,9 +67,10 @@ public sealed class ArchiveReaderTests
     public async Task A_manifest_that_lies_is_refused()
     {
         await AssertRefusedAsync(Lying(entry => entry with { Sha256 = new string('0', 64) }), "the SHA-256 of /a");
-        await AssertRefusedAsync(Lying(entry => entry with { Size = 2 }), "not as the manifest describes /a");
-        await AssertRefusedAsync(Lying(entry => entry with { Mode = "4755" }), "not as the manifest describes /a");
-        await AssertRefusedAsync(Lying(entry => entry with { Path = "/b" }), "/a is not as the manifest describes /b");
+        await AssertRefusedAsync(Lying(entry => entry with { Size = 2 }), "does not match the manifest's entry for /a");
+        await AssertRefusedAsync(Lying(entry => entry with { Mode = "4755" }), "the manifest's entry for /a");
+        await AssertRefusedAsync(
+            Lying(entry => entry with { Path = "/b" }), "/a does not match the manifest's entry for /b");
         await AssertRefusedAsync(Lying(entry => entry with { Path = null! }), "the manifest is incomplete");
 
         static HandmadeArchive Lying(Func<ManifestEntry, ManifestEntry> lie) =>

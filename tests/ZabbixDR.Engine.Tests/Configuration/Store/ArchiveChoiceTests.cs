@@ -22,7 +22,7 @@ public sealed class ArchiveChoiceTests
         var found = await here.Archives.FindNewestAsync(here.Nodes.All, CancellationToken.None);
 
         Assert.Equal([(newest, "pg-a"), (both, "pg-b")], found.Select(one => (one.Path, one.Nodes.Single().Name)));
-        Assert.Equal([null, $"Newer archives do not have the files of pg-b. This one is used: {both}"],
+        Assert.Equal([null, $"Newer archives do not have the files of pg-b. Using this archive: {both}"],
             found.Select(one => one.Notice));
     }
 

@@ -100,8 +100,8 @@ public sealed class LocalNodeTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("kill -KILL $$", "signal KILL ended it")]
-    [InlineData("kill -TERM $$", "signal TERM ended it")]
+    [InlineData("kill -KILL $$", "terminated by signal KILL")]
+    [InlineData("kill -TERM $$", "terminated by signal TERM")]
     [InlineData("exit 255", "exit code 255")]
     public async Task A_signal_is_told_from_an_exit_code(string script, string told)
     {
@@ -273,7 +273,7 @@ public sealed class LocalNodeTests : IAsyncDisposable
             () => Sleep(changing, mark, TimeSpan.FromSeconds(1), CancellationToken.None));
 
         Assert.Equal(("CommandTimedOut", DrErrorKind.Timeout), (error.Id, error.Kind));
-        Assert.Contains("did not end within 1 s", error.Message, StringComparison.Ordinal);
+        Assert.Contains("did not finish within 1 s", error.Message, StringComparison.Ordinal);
         // Timers count coarser ticks than a stopwatch, so one can fire a few milliseconds early.
         Assert.InRange(clock.Elapsed, TimeSpan.FromSeconds(0.9), Soon);
         await GoneAsync(mark);

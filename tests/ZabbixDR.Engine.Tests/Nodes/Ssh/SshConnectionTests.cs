@@ -8,7 +8,7 @@ namespace ZabbixDR.Engine.Tests.Nodes.Ssh;
 public sealed class SshConnectionTests
 {
     [Theory]
-    [InlineData("Not allowed at this time\r\n", false, "so it is on")]
+    [InlineData("Not allowed at this time\r\n", false, "so it is powered on")]
     [InlineData("", false, "stop the forwarder")]
     [InlineData("Exceeded MaxStartups\r\n", true, "the state of a is not known")]
     public async Task A_host_that_accepts_and_closes_is_on(string line, bool isJump, string advice)

@@ -70,12 +70,12 @@ public sealed class SshRouteTests : IDisposable
     }
 
     [Theory]
-    [InlineData("ProxyJump loop", "config:1", "in a loop")]
+    [InlineData("ProxyJump loop", "config:1", "form a loop")]
     [InlineData("ProxyJump -oProxyCommand=evil", "config:1", "user@host:port")]
     [InlineData("ProxyCommand nc %h %p", "config:1", "ProxyCommand, which is not supported")]
     [InlineData("Match host web\nUser ops", "config:2", "Match host web")]
     [InlineData("Match exec true\nInclude x", "config:2", "Match exec true")]
-    [InlineData("Include /etc/[open", "config:1", "a pattern of files")]
+    [InlineData("Include /etc/[open", "config:1", "a file name pattern")]
     [InlineData("HostName %x", "config:1", "%x")]
     [InlineData("IdentityFile ~bob/key", "config:1", "another user's home")]
     [InlineData("IdentityFile ${ZDR_NOT_SET}/key", "config:1", "${ZDR_NOT_SET}")]
