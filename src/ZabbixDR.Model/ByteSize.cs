@@ -9,7 +9,7 @@ public static class ByteSize
     private static readonly string[] s_units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
 
     /// <summary>The size with at most one decimal and a suitable unit: <c>12.8 MiB</c>.</summary>
-    /// <param name="bytes">The size in bytes; null gives an empty text.</param>
+    /// <param name="bytes">The size in bytes; null gives an empty string.</param>
     public static string ToText(long? bytes)
     {
         if (bytes is not { } rest)

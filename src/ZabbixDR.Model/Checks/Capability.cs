@@ -9,10 +9,10 @@ internal enum CapabilityKind
 {
     ZabbixLogin,
 
-    /// <summary>Zabbix passes over the standbys in a list of hosts.</summary>
+    /// <summary>Zabbix skips the standbys in a list of hosts.</summary>
     SkipStandbys,
 
-    /// <summary>Zabbix reaches another server than the present primary.</summary>
+    /// <summary>Zabbix can reach a server other than the current primary.</summary>
     FollowPrimary,
     EtcdLogin,
     EtcdPeer,
@@ -20,6 +20,6 @@ internal enum CapabilityKind
     Replication,
     Promotion,
 
-    /// <summary>A load balancer on the node leads its clients to the primary.</summary>
+    /// <summary>A load balancer on the node routes its clients to the primary.</summary>
     LoadBalancing,
 }

@@ -12,7 +12,7 @@ public partial record DrCheck
 
     /// <summary>
     /// The number of results that this check had in its run of Test-DrReadiness; null for other commands. Send-DrMetric
-    /// tells by it whether a filter has removed some.
+    /// uses it to detect whether a filter has removed some.
     /// </summary>
     public int? ResultCount { get; init; }
 
@@ -46,7 +46,7 @@ public partial record DrCheck
     /// <summary>The node that <see cref="Cause"/> is about. It can differ from <see cref="Node"/>.</summary>
     public string? CauseNode { get; init; }
 
-    /// <summary>What was checked, each with its result. Only Debug-DrDeployment fills it.</summary>
+    /// <summary>What was checked, each with its result. Only Debug-DrDeployment sets it.</summary>
     public IReadOnlyList<string> Evidence { get => field.Listed(); init; } = [];
 
     /// <summary>The duration of the check; zero if it was not measured.</summary>
@@ -63,10 +63,12 @@ public partial record DrCheck
     /// </summary>
     public bool CountsAsFail { get; init; }
 
-    /// <summary>The reason of the acceptance, also of one that has ended; null if there is none.</summary>
+    /// <summary>
+    /// The reason why the finding was accepted, even if the acceptance has expired; null if there is none.
+    /// </summary>
     public string? AcceptedReason { get; init; }
 
-    /// <summary>The last second of the acceptance, in UTC, also of one that has ended; null if there is none.</summary>
+    /// <summary>The last second of the acceptance, in UTC, even if it has expired; null if there is none.</summary>
     public DateTimeOffset? AcceptedUntil { get; init; }
 
     /// <summary>What the node cannot do if this result is a failure. Test-DrSurvival counts it into a loss.</summary>

@@ -6,7 +6,7 @@ public enum DrReadinessVerdict
     /// <summary>No check has a finding.</summary>
     Ready,
 
-    /// <summary>A recovery would work, but something should be better.</summary>
+    /// <summary>A recovery would work, but something should be improved.</summary>
     ReadyWithWarnings,
 
     /// <summary>At least one check fails.</summary>

@@ -1,6 +1,6 @@
 namespace ZabbixDR;
 
-/// <summary>The subjects of Debug-DrDeployment, from the cause towards the symptom.</summary>
+/// <summary>The subjects of Debug-DrDeployment, in order from cause to symptom.</summary>
 public enum DrSubject
 {
     /// <summary>Repositories in a file system of the nodes: mounted from a server, or local.</summary>

@@ -33,7 +33,7 @@ public sealed record PgWalArchivingNode
     /// <summary>True if PostgreSQL was restarted there.</summary>
     public bool Restarted { get; init; }
 
-    /// <summary>True if a setting still waits for a restart there.</summary>
+    /// <summary>True if a restart is still pending there.</summary>
     public bool PendingRestart { get; init; }
 
     /// <summary>The archiving settings of ALTER SYSTEM there. They agree with Patroni's, and override them.</summary>

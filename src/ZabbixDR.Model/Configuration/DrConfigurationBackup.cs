@@ -19,7 +19,7 @@ public sealed record DrConfigurationBackup : IStoredBackup
     /// <summary>The size of the archive, in bytes.</summary>
     public required long Size { get; init; }
 
-    /// <summary>True if the archive is encrypted, and protected against changes.</summary>
+    /// <summary>True if the archive is encrypted, and protected against tampering.</summary>
     public bool IsEncrypted { get; init; }
 
     /// <summary>False if a script made the archive with tar. The module never removes such an archive.</summary>

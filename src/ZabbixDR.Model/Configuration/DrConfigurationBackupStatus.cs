@@ -1,6 +1,6 @@
 namespace ZabbixDR;
 
-/// <summary>What a configuration archive is worth.</summary>
+/// <summary>Whether a configuration archive is complete and usable.</summary>
 public enum DrConfigurationBackupStatus
 {
     /// <summary>Every node was read, with every requested path that exists.</summary>
@@ -27,7 +27,8 @@ public enum DrConfigurationBackupStatus
     NotEncrypted,
 
     /// <summary>
-    /// A script made the archive with tar. It is undamaged and usable, but nothing tells whether it is complete.
+    /// A script made the archive with tar. It is undamaged and usable, but there is no way to tell whether it is
+    /// complete.
     /// </summary>
     NoManifest,
 }

@@ -20,6 +20,6 @@ public sealed record DrDeployment
     /// <summary>Warnings about the topology file.</summary>
     public required IReadOnlyList<TopologyDiagnostic> Warnings { get => field.Listed(); init; }
 
-    /// <summary>The limit of this layout that no change of the file avoids; null if there is none.</summary>
+    /// <summary>A limitation of this layout that no change to the file can remove; null if there is none.</summary>
     public string? Note => Warnings.FirstOrDefault(warning => warning.IsUnavoidable)?.Message;
 }

@@ -26,7 +26,7 @@ public sealed record EtcdEndpoint
     public string? ClusterId { get; init; }
 
     /// <summary>
-    /// True if the member knows a leader. A member that loses its majority drops its leader within an election timeout.
+    /// True if the member has a leader. A member that loses its majority drops its leader within an election timeout.
     /// </summary>
     public bool? HasLeader { get; init; }
 
@@ -74,7 +74,9 @@ public sealed record EtcdEndpoint
     /// <summary>The duration of the linearizable read; null if there was no answer.</summary>
     public TimeSpan? Latency { get; init; }
 
-    /// <summary>The end of the server certificate, in UTC, also if it is in the past; null without TLS.</summary>
+    /// <summary>
+    /// The expiry time of the server certificate, in UTC, even if it is in the past; null without TLS.
+    /// </summary>
     public DateTimeOffset? CertificateExpiresAt { get; init; }
 
     /// <summary>The duration of the test.</summary>

@@ -23,7 +23,7 @@ public sealed record EtcdMember
     public required bool IsLearner { get; init; }
 
     /// <summary>
-    /// False if the member was added and has never started. Test-EtcdEndpoint tells if it is running now.
+    /// False if the member was added and has never started. Test-EtcdEndpoint shows whether it is running now.
     /// </summary>
     public required bool IsStarted { get; init; }
 

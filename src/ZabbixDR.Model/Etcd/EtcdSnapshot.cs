@@ -6,7 +6,7 @@ public sealed record EtcdSnapshot
     /// <summary>The absolute path of the file.</summary>
     public required string Path { get; init; }
 
-    /// <summary>The name of the member that gave the snapshot.</summary>
+    /// <summary>The name of the member that provided the snapshot.</summary>
     public required string Member { get; init; }
 
     /// <summary>The address of this member's endpoint.</summary>

@@ -11,7 +11,7 @@ public sealed record EtcdSnapshotFile : IStoredBackup
     public required string Path { get; init; }
 
     /// <summary>
-    /// The member that gave the snapshot, from the name of the file; null if that names no member of the topology.
+    /// The member that provided the snapshot, from the name of the file; null if that names no member of the topology.
     /// </summary>
     public string? Member { get; init; }
 

@@ -8,7 +8,7 @@ public enum EtcdSnapshotStatus
 
     /// <summary>
     /// The pages of the database are undamaged, but the checksum at the end is missing: the file was copied from a data
-    /// directory, or cut.
+    /// directory, or truncated.
     /// </summary>
     ChecksumMissing,
 
@@ -21,6 +21,6 @@ public enum EtcdSnapshotStatus
     /// <summary>The file is not a bbolt database.</summary>
     NotASnapshot,
 
-    /// <summary>The database is damaged. The reason tells where.</summary>
+    /// <summary>The database is damaged. The reason shows where.</summary>
     Damaged,
 }

@@ -3,10 +3,10 @@ namespace ZabbixDR;
 /// <summary>Whether a recovery objective would be met now.</summary>
 public enum DrObjectiveStatus
 {
-    /// <summary>It would be met, by what was measured.</summary>
+    /// <summary>It would be met, according to measurements.</summary>
     Met,
 
-    /// <summary>It would be missed, or could be, by the state or the settings alone.</summary>
+    /// <summary>It would be missed, or could be, judging by the state or the settings alone.</summary>
     Missed,
 
     /// <summary>Nobody has measured it, or it could not be read. The evidence says why.</summary>

@@ -10,7 +10,7 @@ public sealed record DrRecoveryObjective
     /// <summary>Recovery point objective: the maximum loss of data; null if the topology has none.</summary>
     public TimeSpan? Rpo { get; init; }
 
-    /// <summary>The loss that is expected now, as the time in which the data was written; null if unknown.</summary>
+    /// <summary>The data loss that is currently expected, expressed as a period of time; null if unknown.</summary>
     public TimeSpan? ExpectedRpo { get; init; }
 
     /// <summary>Whether the recovery point objective would be met.</summary>
@@ -20,8 +20,8 @@ public sealed record DrRecoveryObjective
     public TimeSpan? Rto { get; init; }
 
     /// <summary>
-    /// The expected outage; null if unknown. Where no run was measured, it is what the settings alone take, and the
-    /// outage is longer.
+    /// The expected outage; null if unknown. If no run was measured, it is the delay caused by the settings alone, and
+    /// the real outage is longer.
     /// </summary>
     public TimeSpan? ExpectedRto { get; init; }
 

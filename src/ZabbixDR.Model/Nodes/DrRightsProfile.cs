@@ -9,7 +9,7 @@ public enum DrRightsProfile
     Observe,
 
     /// <summary>
-    /// Everything. A user who can write files and run commands as postgres is equal to root on the nodes.
+    /// Everything. A user who can write files and run commands as postgres is equivalent to root on the nodes.
     /// </summary>
     Operate,
 }

@@ -28,8 +28,8 @@ public sealed record DrSudoRule
     public string? ProgramPath { get; init; }
 
     /// <summary>
-    /// The program that the sudo rules of profile Observe allow: a shell script that answers fixed questions and
-    /// accepts nothing else. Null if the profile needs none.
+    /// The program that the sudo rules of the Observe profile allow: a shell script that runs fixed queries and accepts
+    /// nothing else. Null if the profile needs none.
     /// </summary>
     public string? Program { get; init; }
 

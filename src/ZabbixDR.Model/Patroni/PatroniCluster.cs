@@ -52,7 +52,7 @@ public sealed record PatroniCluster
     public TimeSpan? Ttl { get; init; }
 
     /// <summary>
-    /// The pause between two checks of the DCS by a member; null if no member returned the dynamic configuration.
+    /// The interval between two checks of the DCS by a member; null if no member returned the dynamic configuration.
     /// </summary>
     public TimeSpan? LoopWait { get; init; }
 

@@ -1,6 +1,8 @@
 namespace ZabbixDR;
 
-/// <summary>Patroni's dynamic configuration for the whole cluster, and the settings that wait for a restart.</summary>
+/// <summary>
+/// Patroni's dynamic configuration for the whole cluster, and the settings that are pending a restart.
+/// </summary>
 [TypeData(SerializationDepth = 3)]
 public sealed record PatroniConfiguration
 {
@@ -12,7 +14,7 @@ public sealed record PatroniConfiguration
     /// </summary>
     public required TimeSpan Ttl { get; init; }
 
-    /// <summary>The pause between two checks of the DCS by a member. Patroni's default if it is not set.</summary>
+    /// <summary>The interval between two checks of the DCS by a member. Patroni's default if it is not set.</summary>
     public required TimeSpan LoopWait { get; init; }
 
     /// <summary>
@@ -58,7 +60,7 @@ public sealed record PatroniConfiguration
     /// <summary>All other settings, by key: strings, numbers, booleans, lists and mappings.</summary>
     public required IReadOnlyDictionary<string, object?> Other { get; init => field = value.Listed(); }
 
-    /// <summary>The members on which a setting waits for a restart of PostgreSQL.</summary>
+    /// <summary>The members on which a changed setting requires a restart of PostgreSQL.</summary>
     public IReadOnlyList<PatroniPendingRestart> Pending { get => field.Listed(); init; } = [];
 
     /// <summary>The member whose view of the DCS this is.</summary>

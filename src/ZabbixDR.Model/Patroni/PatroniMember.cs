@@ -49,7 +49,7 @@ public sealed record PatroniMember
     /// <summary>The LSN up to which a standby has replayed, as it reports.</summary>
     public PgLsn? ReplayedLsn { get; init; }
 
-    /// <summary>True if a setting waits for a restart of PostgreSQL.</summary>
+    /// <summary>True if a changed setting requires a restart of PostgreSQL.</summary>
     public bool PendingRestart { get; init; }
 
     /// <summary>The tags, such as nofailover.</summary>
@@ -59,7 +59,7 @@ public sealed record PatroniMember
     /// <summary>True if its tags forbid its promotion: nofailover, or a failover_priority below 1.</summary>
     public bool NoFailover { get; init; }
 
-    /// <summary>True if its tags keep it from being synchronous: nosync, or a sync_priority below 1.</summary>
+    /// <summary>True if its tags prevent it from becoming synchronous: nosync, or a sync_priority below 1.</summary>
     public bool NoSync { get; init; }
 
     /// <summary>Its tag failover_priority. Of members with the same WAL, the highest one is promoted.</summary>
@@ -68,7 +68,7 @@ public sealed record PatroniMember
     /// <summary>True if it requires a watchdog, and cannot use it.</summary>
     public bool IsWatchdogFailed { get; init; }
 
-    /// <summary>The last time when the member reached the DCS, by its own clock; null if it does not answer.</summary>
+    /// <summary>The last time that the member reached the DCS, by its own clock; null if it does not answer.</summary>
     public DateTimeOffset? DcsLastSeen { get; init; }
 
     /// <summary>The version of PostgreSQL as a number, such as 170002; null if the member does not answer.</summary>

@@ -1,13 +1,13 @@
 namespace ZabbixDR;
 
-/// <summary>A member on which a setting waits for a restart of PostgreSQL.</summary>
+/// <summary>A member on which a changed setting requires a restart of PostgreSQL.</summary>
 /// <param name="Member">The member.</param>
 /// <param name="Reasons">
-/// For each parameter, the current value and the value that waits: <c>100 → 110</c>. Patroni 4 and later report it.
+/// For each parameter, the current value and the pending value: <c>100 → 110</c>. Patroni 4 and later report it.
 /// </param>
 public sealed record PatroniPendingRestart(string Member, IReadOnlyDictionary<string, string> Reasons)
 {
-    /// <summary>The parameters that wait for the restart, each with its change.</summary>
+    /// <summary>The parameters that are pending a restart, each with its change.</summary>
     public IReadOnlyDictionary<string, string> Reasons { get; init => field = value.Listed(); } = Reasons.Listed();
 
     /// <inheritdoc/>

@@ -9,7 +9,7 @@ public sealed record PatroniReset
 
     /// <summary>
     /// The method in patroni.yml that was used; null if the command did not wait for the end, or if Patroni's log does
-    /// not tell.
+    /// not show it.
     /// </summary>
     public string? Method { get; init; }
 
@@ -17,7 +17,7 @@ public sealed record PatroniReset
     public required PatroniState State { get; init; }
 
     /// <summary>
-    /// The time when PostgreSQL started, as the server reports it; null if the command did not wait for the end.
+    /// The time when PostgreSQL started, as the server reports it; null if the command did not wait for completion.
     /// </summary>
     public DateTimeOffset? StartedAt { get; init; }
 

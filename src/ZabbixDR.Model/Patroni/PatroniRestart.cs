@@ -7,7 +7,7 @@ public sealed record PatroniRestart
     /// <summary>The member.</summary>
     public required string Member { get; init; }
 
-    /// <summary>False if no setting waited for a restart and -Pending was given.</summary>
+    /// <summary>False if no restart was pending and -Pending was given.</summary>
     public required bool Restarted { get; init; }
 
     /// <summary>The current role.</summary>
@@ -19,7 +19,7 @@ public sealed record PatroniRestart
     /// <summary>The time when PostgreSQL started, as the server reports it.</summary>
     public DateTimeOffset? StartedAt { get; init; }
 
-    /// <summary>True if a setting still waits for a restart.</summary>
+    /// <summary>True if a restart is still pending.</summary>
     public required bool PendingRestart { get; init; }
 
     /// <summary>The time until PostgreSQL was running again.</summary>

@@ -70,7 +70,7 @@ public sealed record PgBackRestBackup
     /// <summary>All sets whose files this one needs; empty for a full set.</summary>
     public required IReadOnlyList<string> References { get => field.Listed(); init; }
 
-    /// <summary>True if page checksums were wrong during the backup; null if the set does not tell.</summary>
+    /// <summary>True if page checksums were wrong during the backup; null if the set does not record it.</summary>
     public bool? HasPageErrors { get; init; }
 
     /// <summary>The files with wrong page checksums; null unless you asked for the set by its exact label.</summary>
@@ -95,7 +95,7 @@ public sealed record PgBackRestBackup
     public required string PgBackRestVersion { get; init; }
 
     /// <summary>
-    /// The number of the database in the history of the stanza. It rises with each <c>stanza-upgrade</c>.
+    /// The number of the database in the history of the stanza. It increases with each <c>stanza-upgrade</c>.
     /// </summary>
     public required int DatabaseId { get; init; }
 
@@ -105,11 +105,13 @@ public sealed record PgBackRestBackup
     /// <summary>The system identifier of the database, as in <c>pg_controldata</c>.</summary>
     public required string SystemIdentifier { get; init; }
 
-    /// <summary>True if the stanza was upgraded after this set, as for a new major version of PostgreSQL.</summary>
+    /// <summary>
+    /// True if the stanza was upgraded after this set, for example for a new major version of PostgreSQL.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfEarlierDatabase { get; init; }
 
-    /// <summary>Whether the set stays when the retention has passed it.</summary>
+    /// <summary>Whether the set is kept beyond the retention period.</summary>
     [JsonIgnore]
     public bool IsKept => KeptAs != PgBackRestKeep.None;
 
@@ -118,7 +120,7 @@ public sealed record PgBackRestBackup
     public PgBackRestKeep KeptAs { get; init; }
 
     /// <summary>
-    /// The time until which the set is kept at least; null if it is kept for good, or if <see cref="IsKept"/> is false.
+    /// The set is kept at least until this time; null if it is kept indefinitely, or if <see cref="IsKept"/> is false.
     /// </summary>
     [JsonIgnore]
     public DateTimeOffset? KeptUntil { get; init; }
@@ -128,7 +130,7 @@ public sealed record PgBackRestBackup
     public string? KeepReason { get; init; }
 
     /// <summary>
-    /// True if the retention has passed the set, and it stayed only because it was kept. The WAL after it has expired,
+    /// True if the set is past its retention, and still exists only because it was kept. The WAL after it has expired,
     /// so it restores only to its own end.
     /// </summary>
     [JsonIgnore]

@@ -10,7 +10,7 @@ public sealed record PgBackRestConfiguration
     /// <summary>The path of the file.</summary>
     public required string Path { get; init; }
 
-    /// <summary>True if the file was written; false if it was correct already.</summary>
+    /// <summary>True if the file was written; false if it was already correct.</summary>
     public required bool Changed { get; init; }
 
     /// <summary>The removed (-) and added (+) lines, without secrets.</summary>

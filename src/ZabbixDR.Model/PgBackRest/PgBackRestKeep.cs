@@ -1,10 +1,10 @@
 namespace ZabbixDR;
 
-/// <summary>Why a backup set is kept beyond the retention. A set can have several reasons.</summary>
+/// <summary>Why a backup set is kept beyond the retention period. A set can have several reasons.</summary>
 [Flags]
 public enum PgBackRestKeep
 {
-    /// <summary>The set expires with the retention.</summary>
+    /// <summary>The set expires according to the retention policy.</summary>
     None = 0,
 
     /// <summary>Protect-PgBackRestBackup or Invoke-PgBackRestBackup -Keep has marked it.</summary>

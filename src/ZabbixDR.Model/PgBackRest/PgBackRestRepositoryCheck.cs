@@ -36,6 +36,6 @@ public sealed partial record PgBackRestRepositoryCheck : DrCheck
     /// </summary>
     public IReadOnlyList<PgTimeRange> TimeLost { get => field.Listed(); init; } = [];
 
-    /// <summary>A sentence that says what this means for a recovery; null if it means nothing.</summary>
+    /// <summary>A sentence that says what this means for a recovery; null if it has no effect.</summary>
     public string? Consequence { get; init; }
 }

@@ -18,7 +18,9 @@ public sealed record PgBackRestStanza
     /// <summary>The number of backup sets.</summary>
     public required int Backups { get; init; }
 
-    /// <summary>How many of these sets are of an earlier database, as from before a major upgrade.</summary>
+    /// <summary>
+    /// How many of these sets belong to an earlier database, for example from before a major upgrade.
+    /// </summary>
     public int EarlierBackups { get; init; }
 
     /// <summary>The node that reported this.</summary>

@@ -1,6 +1,6 @@
 namespace ZabbixDR;
 
-/// <summary>The answer to the question if the cluster can be restored to a target.</summary>
+/// <summary>Whether the cluster can be restored to a target.</summary>
 [TypeData(SerializationDepth = 3)]
 public sealed partial record PgRecoveryTarget
 {
@@ -16,7 +16,7 @@ public sealed partial record PgRecoveryTarget
     /// <summary>True if the target can be reached; false if not, or if it is not certain.</summary>
     public required bool IsReachable { get; init; }
 
-    /// <summary>Why it can be reached or not.</summary>
+    /// <summary>Why it can or cannot be reached.</summary>
     public required string Reason { get; init; }
 
     /// <summary>

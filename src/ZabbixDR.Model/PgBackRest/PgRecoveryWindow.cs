@@ -73,7 +73,7 @@ public sealed record PgRecoveryWindow
 
     /// <summary>
     /// True if the range has only sets that were kept beyond the retention. The WAL after it has expired as intended,
-    /// so <see cref="Hole"/> is no fault.
+    /// so <see cref="Hole"/> is not a fault.
     /// </summary>
     [JsonIgnore]
     public bool IsPastRetention { get; init; }

@@ -22,8 +22,8 @@ public enum PgTimelineBranch
     Unknown,
 
     /// <summary>
-    /// The timeline belongs to an earlier database, as from before a major upgrade. Its numbers and positions have
-    /// nothing to do with the cluster's.
+    /// The timeline belongs to an earlier database, for example from before a major upgrade. Its numbers and positions
+    /// are unrelated to the cluster's.
     /// </summary>
     EarlierDatabase,
 }

@@ -27,7 +27,7 @@ public sealed record PgArchiver
     public string? ArchiveLibrary { get; init; }
 
     /// <summary>
-    /// The time after which a segment is archived even if it is not full; null if it waits until it is full.
+    /// The time after which a segment is archived even if it is not full; null if only full segments are archived.
     /// </summary>
     public TimeSpan? ArchiveTimeout { get; init; }
 
@@ -44,7 +44,7 @@ public sealed record PgArchiver
     public required long FailedCount { get; init; }
 
     /// <summary>
-    /// The file of the last failed attempt. It stays after archiving has recovered: compare the times.
+    /// The file of the last failed attempt. The value remains after archiving has recovered: compare the times.
     /// </summary>
     public string? LastFailedWal { get; init; }
 

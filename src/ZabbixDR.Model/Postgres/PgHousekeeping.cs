@@ -1,8 +1,8 @@
 namespace ZabbixDR;
 
 /// <summary>
-/// The routine work that a transaction looks like. The WAL does not say who made a change, so the same change by hand
-/// gets the same mark.
+/// The routine work that a transaction looks like. The WAL does not say who made a change, so the same change made by
+/// hand gets the same mark.
 /// </summary>
 public enum PgHousekeeping
 {

@@ -16,7 +16,7 @@ public sealed record PgKeptData
     /// <summary>The state of this run; null if no journal of it was found.</summary>
     public DrRunStatus? RunStatus { get; init; }
 
-    /// <summary>The time when this run was planned, in UTC; null if the id of the run does not tell.</summary>
+    /// <summary>The time when this run was planned, in UTC; null if the id of the run does not contain it.</summary>
     public DateTimeOffset? KeptAt { get; init; }
 
     /// <summary>The size on disk, in bytes; null if the login user cannot read the directory.</summary>

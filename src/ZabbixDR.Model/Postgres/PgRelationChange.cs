@@ -7,8 +7,8 @@ public sealed record PgRelationChange
 {
     /// <summary>
     /// The name with its schema, such as <c>public.hosts</c>. If neither the catalogue nor the WAL has it, its
-    /// <see cref="File"/>. A dropped table is several of these: its own file, and those of its indexes and its TOAST
-    /// table.
+    /// <see cref="File"/>. A dropped table appears as several of these: its own file, and those of its indexes and its
+    /// TOAST table.
     /// </summary>
     public required string Relation { get; init; }
 
@@ -25,7 +25,7 @@ public sealed record PgRelationChange
     /// </summary>
     public bool IsCompressed { get; init; }
 
-    /// <summary>The table that the change counts for: the <see cref="Parent"/>, or the relation itself.</summary>
+    /// <summary>The table that the change is attributed to: the <see cref="Parent"/>, or the relation itself.</summary>
     public string Table => Parent ?? Relation;
 
     /// <summary>The name of the database, or its object identifier if the database no longer exists.</summary>

@@ -18,7 +18,7 @@ public enum PgRelationFate
     Dropped,
 
     /// <summary>
-    /// The relation was dropped or rewritten. WAL does not tell which, and the catalogue no longer has it.
+    /// The relation was dropped or rewritten. WAL does not show which, and the catalogue no longer has it.
     /// </summary>
     DroppedOrRewritten,
 }

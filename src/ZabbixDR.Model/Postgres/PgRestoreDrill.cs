@@ -57,9 +57,9 @@ public sealed record PgRestoreDrill
 
     /// <summary>
     /// Estimated time to restore the newest backup set and replay all archived WAL after it, at the speed of this
-    /// drill. By default a drill has one process at a low priority, so a real recovery can be faster. Add the time
-    /// to stop the service, to give it the data, and to decide. Null if the speed is not known, for example if less
-    /// than 16 MiB of WAL were replayed.
+    /// drill. By default a drill has one process at a low priority, so a real recovery can be faster. Add the time to
+    /// stop the service, to switch it to the restored data, and to decide. Null if the speed is not known, for example
+    /// if less than 16 MiB of WAL were replayed.
     /// </summary>
     public TimeSpan? EstimatedRecovery { get; init; }
 
@@ -72,7 +72,7 @@ public sealed record PgRestoreDrill
     public DateTimeOffset? KeptUntil { get; init; }
 
     /// <summary>
-    /// A command for the node that dumps one table of the kept instance, for pg_restore. Of a hypertable or a
+    /// A command for the node that dumps one table of the kept instance, for pg_restore. For a hypertable or a
     /// partitioned table it dumps all rows, as SQL for psql. Null without -Keep.
     /// </summary>
     public string? DumpCommand { get; init; }

@@ -33,6 +33,6 @@ public sealed record PgTableRestore
     /// <summary>The node on which the copy was made.</summary>
     public required string CopyNode { get; init; }
 
-    /// <summary>The duration, with the copy.</summary>
+    /// <summary>The duration, including making the copy.</summary>
     public required TimeSpan Elapsed { get; init; }
 }

@@ -19,7 +19,7 @@ public sealed partial record PgWalArchiving
     /// <summary>The nodes on which PostgreSQL was restarted.</summary>
     public IReadOnlyList<string> Restarted { get => field.Listed(); init; } = [];
 
-    /// <summary>The nodes on which a setting still waits for a restart of PostgreSQL.</summary>
+    /// <summary>The nodes on which a restart of PostgreSQL is still pending.</summary>
     public IReadOnlyList<string> PendingRestart { get => field.Listed(); init; } = [];
 
     /// <summary>

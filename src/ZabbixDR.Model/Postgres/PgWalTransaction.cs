@@ -16,7 +16,7 @@ public sealed partial record PgWalTransaction
     public required PgLsn Lsn { get; init; }
 
     /// <summary>
-    /// The timeline on whose path the transaction was found. A recovery follows it: an earlier recovery can have left
+    /// The timeline on whose path the transaction was found. A recovery follows it: an earlier recovery may have left
     /// another transaction with the same number.
     /// </summary>
     public required int TargetTimeline { get; init; }

@@ -14,7 +14,7 @@ namespace ZabbixDR;
 public sealed record RecoveryTarget(RecoveryTargetKind Kind, string? Value, bool IsExclusive)
 {
     /// <summary>
-    /// The maximum length of the name of a restore point: PostgreSQL's MAXFNAMELEN without the end of the string.
+    /// The maximum length of the name of a restore point: PostgreSQL's MAXFNAMELEN without the string terminator.
     /// </summary>
     public const int LongestName = 63;
 
@@ -50,7 +50,7 @@ public sealed record RecoveryTarget(RecoveryTargetKind Kind, string? Value, bool
     /// <summary>A target at a restore point.</summary>
     public static RecoveryTarget ToName(string name) => new(RecoveryTargetKind.Name, name, IsExclusive: false);
 
-    /// <summary>A description for people.</summary>
+    /// <summary>A human-readable description.</summary>
     public override string ToString() => Kind switch
     {
         RecoveryTargetKind.Immediate => "the end of the backup",

@@ -15,7 +15,7 @@ public enum RecoveryTargetKind
     /// <summary>A restore point from pg_create_restore_point().</summary>
     Name,
 
-    /// <summary>The end of the backup, where the set is consistent for the first time.</summary>
+    /// <summary>The end of the backup, where the set first becomes consistent.</summary>
     Immediate,
 
     /// <summary>The end of the archived WAL.</summary>

@@ -17,7 +17,7 @@ public sealed partial record DrLock
     public DateTimeOffset? Since { get; init; }
 
     /// <summary>
-    /// The highest number that was ever given out on the node. The node refuses commands of a run with a lower number.
+    /// The highest number that was ever issued on the node. The node refuses commands of a run with a lower number.
     /// </summary>
     public required long FencingNumber { get; init; }
 

@@ -5,7 +5,7 @@ namespace ZabbixDR;
 public sealed partial record DrPlan
 {
     /// <summary>
-    /// The id of the run: its time in UTC and a random end, so that two hosts never create the same id.
+    /// The id of the run: its time in UTC and a random suffix, so that two hosts never create the same id.
     /// </summary>
     public required string Id { get; init; }
 
@@ -19,7 +19,7 @@ public sealed partial record DrPlan
     public required string Deployment { get; init; }
 
     /// <summary>
-    /// The addresses of the deployment's PostgreSQL servers. They tell deployments with the same name apart.
+    /// The addresses of the deployment's PostgreSQL servers. They distinguish deployments that have the same name.
     /// </summary>
     public IReadOnlyList<string> Servers { get => field.Listed(); init; } = [];
 
@@ -45,7 +45,7 @@ public sealed partial record DrPlan
     public string? Loses { get; init; }
 
     /// <summary>
-    /// The changes of Zabbix's users that a point-in-time recovery undoes, from the audit log when the plan was made.
+    /// The changes by Zabbix users that a point-in-time recovery undoes, from the audit log when the plan was made.
     /// </summary>
     public IReadOnlyList<string> Reverts { get => field.Listed(); init; } = [];
 
@@ -65,8 +65,8 @@ public sealed partial record DrPlan
     public required IReadOnlyList<DrPlanStep> Steps { get => field.Listed(); init; }
 
     /// <summary>
-    /// The sum of the expected durations of the steps, or null if one of them was never measured. Of nodes that
-    /// work at the same time, the slowest one counts.
+    /// The sum of the expected durations of the steps, or null if one of them was never measured. Where nodes work in
+    /// parallel, the slowest one counts.
     /// </summary>
     public TimeSpan? Expected =>
         Steps.Count > 0 && Steps.All(step => step.Expected is not null) ? Duration() : null;

@@ -20,7 +20,7 @@ public partial record DrPlanStep
     public IReadOnlyList<string> Commands { get => field.Listed(); init; } = [];
 
     /// <summary>
-    /// True if the step removes something that is in use: a service, or the place of data. Such a step is never
+    /// True if the step removes something that is in use: a service, or the location of data. Such a step is never
     /// repeated without a check.
     /// </summary>
     public bool Destructive { get; init; }
@@ -43,7 +43,7 @@ public partial record DrPlanStep
     public bool MayWait { get; init; }
 
     /// <summary>
-    /// True if the step does not wait for the steps before it on other nodes. So several nodes work at the same time.
+    /// True if the step does not wait for the steps before it on other nodes. This lets several nodes work in parallel.
     /// </summary>
     public bool Parallel { get; init; }
 
@@ -52,7 +52,7 @@ public partial record DrPlanStep
 
     /// <summary>
     /// The postcondition: how the run verifies that the step is done. It checks this before the step, to skip what is
-    /// done already, and after it.
+    /// already done, and after it.
     /// </summary>
     public required string Proof { get; init; }
 

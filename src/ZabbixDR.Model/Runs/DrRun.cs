@@ -23,7 +23,7 @@ public record DrRun
     public string? UndoneBy { get; init; }
 
     /// <summary>
-    /// The later run that has changed what this one relies on; null if there is none. An overtaken run can be neither
+    /// The later run that has changed what this one relies on; null if there is none. A superseded run can be neither
     /// resumed nor undone.
     /// </summary>
     public string? OvertakenBy { get; init; }
@@ -33,7 +33,7 @@ public record DrRun
 
     /// <summary>
     /// Whether the recovery has an undo, and the run has neither passed its point of no return nor been undone or
-    /// overtaken. The undo checks the nodes too.
+    /// superseded. The undo checks the nodes too.
     /// </summary>
     public bool CanUndo { get; init; }
 
@@ -49,14 +49,14 @@ public record DrRun
     public TimeSpan? Elapsed => EndedAt - StartedAt;
 
     /// <summary>
-    /// The time from the start until the service worked again, without the time in which a question waited for its
-    /// answer; null if the run has not succeeded.
+    /// The time from the start until the service worked again, without the time spent waiting at a confirmation prompt;
+    /// null if the run has not succeeded.
     /// </summary>
     public TimeSpan? RecoveryTime { get; init; }
 
     /// <summary>
     /// The time in which PostgreSQL accepted no writes: from the last commit before, to the promotion. It includes the
-    /// time before the run if the service was down already. Null if it was not measured.
+    /// time before the run if the service was already down. Null if it was not measured.
     /// </summary>
     public TimeSpan? Outage { get; init; }
 

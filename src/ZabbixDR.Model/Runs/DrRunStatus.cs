@@ -13,8 +13,8 @@ public enum DrRunStatus
     Failed,
 
     /// <summary>
-    /// The run has ended for good: it failed before it changed anything in use, an operator has abandoned it, or a
-    /// later run has overtaken it.
+    /// The run has ended permanently: it failed before it changed anything in use, an operator has abandoned it, or a
+    /// later run has superseded it.
     /// </summary>
     Abandoned,
 

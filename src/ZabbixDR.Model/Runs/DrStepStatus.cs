@@ -14,14 +14,14 @@ public enum DrStepStatus
     /// <summary>The step is done and verified.</summary>
     Done,
 
-    /// <summary>A check showed that the step was done already. Nothing was changed.</summary>
+    /// <summary>A check showed that the step was already done. Nothing was changed.</summary>
     AlreadyDone,
 
-    /// <summary>The step failed. The detail tells how.</summary>
+    /// <summary>The step failed. The detail shows how.</summary>
     Failed,
 
     /// <summary>
-    /// A part of the step failed, such as the start of a service, and the run continued. The detail tells which.
+    /// A part of the step failed, such as the start of a service, and the run continued. The detail shows which.
     /// </summary>
     Incomplete,
 }

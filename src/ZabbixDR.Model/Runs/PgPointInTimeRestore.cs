@@ -33,16 +33,18 @@ public sealed record PgPointInTimeRestore : DrRun
     /// <summary>Facts about the recovered database from before the service used it, by name.</summary>
     public required IReadOnlyDictionary<string, string> Checks { get; init => field = value.Listed(); }
 
-    /// <summary>What came back, what was lost, and what acts in the recovered data or was held back.</summary>
+    /// <summary>
+    /// What came back, what was lost, and which actions in the recovered data will run or were suppressed.
+    /// </summary>
     public IReadOnlyList<PgRecoveryFinding> Findings { get => field.Listed(); init; } = [];
 
-    /// <summary>The full backup that was taken afterwards; null if it was left out, and is still due.</summary>
+    /// <summary>The full backup that was taken afterwards; null if it was skipped, and is still due.</summary>
     public required string? Backup { get; init; }
 
     /// <summary>The directory with the old data on <see cref="Node"/>; null if it was overwritten.</summary>
     public required string? KeptData { get; init; }
 
-    /// <summary>What -KeepHistory has carried over; null without it, and if that failed.</summary>
+    /// <summary>What -KeepHistory has copied; null without it, and if that failed.</summary>
     public ZabbixHistoryRestore? History { get; init; }
 
     /// <summary>Why -KeepHistory failed; null if it did not.</summary>

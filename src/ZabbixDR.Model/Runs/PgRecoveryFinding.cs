@@ -1,6 +1,8 @@
 namespace ZabbixDR;
 
-/// <summary>A fact about the data of a point-in-time recovery: what it changes, or what will act in it.</summary>
+/// <summary>
+/// A fact about the data of a point-in-time recovery: what it changes, or which actions will run in it.
+/// </summary>
 /// <param name="Id">The subject, such as hosts.back or alerts. The manual lists all.</param>
 /// <param name="Text">The fact, in one line.</param>
 /// <param name="Names">The first 1,000 of the hosts, tables or other things that it is about.</param>

@@ -13,7 +13,7 @@ public sealed record DrSchedule
     public required DrScheduledJob Job { get; init; }
 
     /// <summary>
-    /// When it runs, in the time zone of the host, as in systemd.time(7). Null if the topology does not want it.
+    /// When it runs, in the time zone of the host, as in systemd.time(7). Null if the topology does not schedule it.
     /// </summary>
     public required string? Schedule { get; init; }
 
@@ -30,8 +30,8 @@ public sealed record DrSchedule
     public DrScheduleResult? LastResult { get; init; }
 
     /// <summary>
-    /// The exit code of the last run; null if it has none. The job Readiness exits with 10 if it has worked, and its
-    /// verdict is not Ready.
+    /// The exit code of the last run; null if it has none. The job Readiness exits with 10 if it ran successfully but
+    /// its verdict is not Ready.
     /// </summary>
     public int? ExitCode { get; init; }
 

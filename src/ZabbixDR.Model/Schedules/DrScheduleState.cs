@@ -9,15 +9,15 @@ public enum DrScheduleState
     /// <summary>It is not installed.</summary>
     Missing,
 
-    /// <summary>Its files have another content. Install-DrSchedule -WhatIf shows which ones.</summary>
+    /// <summary>Its files have different content. Install-DrSchedule -WhatIf shows which ones.</summary>
     Changed,
 
-    /// <summary>Its timer is stopped, does not start with the host, or has no further time.</summary>
+    /// <summary>Its timer is stopped, does not start with the host, or has no next run.</summary>
     Stopped,
 
     /// <summary>
-    /// Its program is of an earlier version of the module or of the topology. It still runs, and Install-DrSchedule
-    /// renews it.
+    /// Its program is from an earlier version of the module or of the topology. It still runs, and Install-DrSchedule
+    /// updates it.
     /// </summary>
     Outdated,
 }

@@ -1,6 +1,6 @@
 namespace ZabbixDR;
 
-/// <summary>The result of a rehearsal: the loss of a site, tried out while the service runs.</summary>
+/// <summary>The result of a rehearsal: the loss of a site, simulated while the service keeps running.</summary>
 [TypeData(nameof(Site), nameof(Passed), nameof(Outage), nameof(Elapsed), SerializationDepth = 4)]
 public sealed record DrDrill
 {
@@ -18,8 +18,8 @@ public sealed record DrDrill
         Restore.Passed && Checks.All(check => check.Status is not (CheckStatus.Fail or CheckStatus.Error));
 
     /// <summary>
-    /// The expected outage: until the service comes back by itself, or the duration of the plan's steps in earlier
-    /// runs. The time until somebody decides comes on top. Null if it was not measured.
+    /// The expected outage: until the service comes back automatically, or the duration of the plan's steps in earlier
+    /// runs. Add the time that an operator needs to decide. Null if it was not measured.
     /// </summary>
     public TimeSpan? Outage { get; init; }
 
@@ -27,7 +27,8 @@ public sealed record DrDrill
     public required IReadOnlyList<DrCheck> Checks { get => field.Listed(); init; }
 
     /// <summary>
-    /// The plan of Invoke-DrFailover for this loss; null if the service comes back by itself, or if there is no plan.
+    /// The plan of Invoke-DrFailover for this loss; null if the service comes back automatically, or if there is no
+    /// plan.
     /// </summary>
     public DrPlan? Plan { get; init; }
 

@@ -14,13 +14,14 @@ public sealed record DrScenario
     public required string Title { get; init; }
 
     /// <summary>
-    /// True if one primary can go on writing, each standby follows, Zabbix collects, WAL is archived and there is a
-    /// usable backup.
+    /// True if one primary can keep accepting writes, each standby is replicating, Zabbix is collecting data, WAL is
+    /// archived and there is a usable backup.
     /// </summary>
     public bool IsHealthy { get; init; }
 
     /// <summary>
-    /// About when it began, in UTC: the last report of the Zabbix servers that the database has. Null if not known.
+    /// Approximately when it began, in UTC: the last report of the Zabbix servers that the database has. Null if not
+    /// known.
     /// </summary>
     public DateTimeOffset? Since { get; init; }
 
@@ -33,7 +34,7 @@ public sealed record DrScenario
     /// </summary>
     public string? Cause { get; init; }
 
-    /// <summary>What happens by itself, and by when.</summary>
+    /// <summary>What happens automatically if you wait, and by when.</summary>
     public required string Alone { get; init; }
 
     /// <summary>The data that is lost, or would be lost by the next command.</summary>

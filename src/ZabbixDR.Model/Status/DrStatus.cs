@@ -32,18 +32,19 @@ public sealed record DrStatus
     public PatroniCluster? Patroni { get; init; }
 
     /// <summary>
-    /// The node that accepts writes now, by the word of PostgreSQL itself, or of Patroni if PostgreSQL did not answer.
+    /// The node that accepts writes now, according to PostgreSQL itself, or to Patroni if PostgreSQL did not answer.
     /// Null if there is none, or more than one.
     /// </summary>
     public string? Primary { get; init; }
 
     /// <summary>
-    /// True if no server is known to accept writes, and one whose host is on could not be asked.
+    /// True if no server is known to accept writes, and one whose host is running could not be queried.
     /// </summary>
     public bool IsPrimaryUnknown { get; init; }
 
     /// <summary>
-    /// The nodes that can be promoted without losing data, and run now; null if nobody can read Patroni's record.
+    /// The nodes that can be promoted without losing data, and are running now; null if Patroni's record cannot be
+    /// read.
     /// </summary>
     public IReadOnlyList<string>? SyncStandbys { get => field.Listed(); init; }
 

@@ -1,8 +1,8 @@
 namespace ZabbixDR;
 
 /// <summary>
-/// Settings for the login on nodes. For null values, ssh_config(5) decides for the address of the node, or else the
-/// defaults of <c>ssh</c>.
+/// Settings for the login on nodes. For null values, ssh_config(5) applies for the address of the node, or otherwise
+/// the defaults of <c>ssh</c>.
 /// </summary>
 public sealed record AccessSettings
 {

@@ -1,6 +1,6 @@
 namespace ZabbixDR;
 
-/// <summary>How to run a command as another user than the login user.</summary>
+/// <summary>How to run a command as a user other than the login user.</summary>
 public enum BecomeMethod
 {
     /// <summary>

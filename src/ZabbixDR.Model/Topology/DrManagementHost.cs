@@ -1,6 +1,6 @@
 namespace ZabbixDR;
 
-/// <summary>The topology's folder, as it came back from a repository.</summary>
+/// <summary>The topology's folder, as restored from a repository.</summary>
 [TypeData(nameof(Path), nameof(CreatedAt), nameof(ToSupply), nameof(Hosts), SerializationDepth = 2)]
 public sealed record DrManagementHost
 {
@@ -16,6 +16,6 @@ public sealed record DrManagementHost
     /// <summary>What the topology names and this machine still lacks, such as the SSH key.</summary>
     public required IReadOnlyList<string> ToSupply { get => field.Listed(); init; }
 
-    /// <summary>What a new host needs in the place of each node: system, packages, programs and mounts.</summary>
+    /// <summary>What a new host needs to replace each node: system, packages, programs and mounts.</summary>
     public required IReadOnlyList<string> Hosts { get => field.Listed(); init; }
 }

@@ -51,7 +51,7 @@ public sealed record DrTopology
     /// <summary>Who may approve plans; null if plans need no approval.</summary>
     public ApprovalSettings? Approval { get; init; }
 
-    /// <summary>Who is told the results of the scheduled checks; null if the file has no such section.</summary>
+    /// <summary>Who receives the results of the scheduled checks; null if the file has no such section.</summary>
     public MonitoringSettings? Monitoring { get; init; }
 
     /// <summary>Your own commands; null if the file has none.</summary>

@@ -5,7 +5,7 @@ namespace ZabbixDR;
 /// <param name="Time">The time as in systemd.time(7), such as <c>Mon..Sat 01:00</c>; null if it is not to run.</param>
 public sealed record JobTime(DrScheduledJob Job, string? Time)
 {
-    /// <summary>The times if the topology file names none.</summary>
+    /// <summary>The default times, used if the topology file specifies none.</summary>
     public static IReadOnlyList<JobTime> Usual { get; } =
     [
         new(DrScheduledJob.FullBackup, "Sun 01:00"),

@@ -1,9 +1,9 @@
 namespace ZabbixDR;
 
-/// <summary>Who is told the results of the scheduled job Readiness.</summary>
+/// <summary>Who receives the results of the scheduled job Readiness.</summary>
 public sealed record MonitoringSettings
 {
-    /// <summary>The host in Zabbix and the way to it; null if the file has none, and the defaults apply.</summary>
+    /// <summary>The host in Zabbix and the route to it; null if the file has none, and the defaults apply.</summary>
     public ZabbixReceiverSettings? Zabbix { get; init; }
 
     /// <summary>Where the URL is stored that each run calls; null if there is none.</summary>

@@ -49,7 +49,9 @@ public sealed record PgBackRestSettings
     /// <summary>The number of full backups to keep; null for the value in pgbackrest.conf.</summary>
     public int? RetentionFull { get; init; }
 
-    /// <summary>The days to which a recovery must reach back, instead of <see cref="RetentionFull"/>.</summary>
+    /// <summary>
+    /// The number of days back to which recovery must be possible, instead of <see cref="RetentionFull"/>.
+    /// </summary>
     public int? RetentionDays { get; init; }
 
     /// <summary>The number of differential backups to keep; null for the value in pgbackrest.conf.</summary>

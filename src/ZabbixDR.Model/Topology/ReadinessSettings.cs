@@ -21,7 +21,7 @@ public sealed record ReadinessSettings
     /// <summary>Maximum time since a restore drill passed.</summary>
     public TimeSpan? MaxDrillAge { get; init; }
 
-    /// <summary>Maximum age of the record that Publish-DrReadiness leaves on the nodes.</summary>
+    /// <summary>Maximum age of the record that Publish-DrReadiness stores on the nodes.</summary>
     public TimeSpan? MaxRecordAge { get; init; }
 
     /// <summary>Minimum remaining validity of the certificates of all services.</summary>

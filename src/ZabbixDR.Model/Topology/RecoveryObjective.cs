@@ -3,7 +3,7 @@ namespace ZabbixDR;
 /// <summary>The recovery objectives for one failure.</summary>
 /// <param name="Scenario">The failure.</param>
 /// <param name="Rpo">
-/// Recovery point objective: the maximum loss of data, as the time in which it was written; null if there is none.
+/// Recovery point objective: the maximum loss of data, expressed as a period of time; null if there is none.
 /// </param>
 /// <param name="Rto">
 /// Recovery time objective: the maximum time until the service is back; null if there is none.

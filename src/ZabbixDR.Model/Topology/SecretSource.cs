@@ -1,6 +1,6 @@
 namespace ZabbixDR;
 
-/// <summary>The kind of place where a secret is stored.</summary>
+/// <summary>The kind of location where a secret is stored.</summary>
 public enum SecretSource
 {
     /// <summary>An environment variable of the process.</summary>

@@ -8,7 +8,7 @@ namespace ZabbixDR;
 /// <param name="Message">What is wrong and what to write instead.</param>
 public sealed record TopologyDiagnostic(DiagnosticSeverity Severity, string File, int Line, int Column, string Message)
 {
-    /// <summary>Whether no change of the file avoids it, as with etcd's majority at one of two sites.</summary>
+    /// <summary>Whether no change to the file can avoid it, as with etcd's majority at one of two sites.</summary>
     public bool IsUnavoidable { get; init; }
 
     /// <inheritdoc/>

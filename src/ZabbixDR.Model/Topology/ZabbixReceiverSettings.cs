@@ -1,6 +1,6 @@
 namespace ZabbixDR;
 
-/// <summary>The host in Zabbix that receives the results of the checks, and the way to the Zabbix servers.</summary>
+/// <summary>The host in Zabbix that receives the results of the checks, and the route to the Zabbix servers.</summary>
 public sealed record ZabbixReceiverSettings
 {
     /// <summary>The name of the host; null for <c>ZabbixDR</c> and the name of the deployment.</summary>

@@ -6,7 +6,7 @@ public sealed record ZabbixChangeUndo
     /// <summary>The transaction that was undone.</summary>
     public required uint Transaction { get; init; }
 
-    /// <summary>What was done, such as "enable 3 hosts: web01, web02, web03"; empty if it was undone already.</summary>
+    /// <summary>What was done, such as "enable 3 hosts: web01, web02, web03"; empty if it was already undone.</summary>
     public required IReadOnlyList<string> Actions { get => field.Listed(); init; }
 
     /// <summary>The technical names of the hosts and templates whose configuration was written.</summary>
@@ -28,13 +28,13 @@ public sealed record ZabbixChangeUndo
     /// </summary>
     public required long Values { get; init; }
 
-    /// <summary>How many of them production lacked, and has again.</summary>
+    /// <summary>How many of them were missing from production and have been restored.</summary>
     public long ValuesAdded { get; init; }
 
     /// <summary>The new technical names of the hosts that -RenameNewHost has renamed.</summary>
     public IReadOnlyList<string> Renamed { get => field.Listed(); init; } = [];
 
-    /// <summary>False if the change was undone already.</summary>
+    /// <summary>False if the change was already undone.</summary>
     public bool IsChanged => Restored + Reverted + Removed + ValuesAdded > 0;
 
     /// <summary>The backup set that the copy was restored from.</summary>
@@ -46,6 +46,6 @@ public sealed record ZabbixChangeUndo
     /// <summary>The node on which the copy was made.</summary>
     public required string CopyNode { get; init; }
 
-    /// <summary>The duration of the whole command, without its question.</summary>
+    /// <summary>The duration of the whole command, excluding the confirmation prompt.</summary>
     public required TimeSpan Elapsed { get; init; }
 }

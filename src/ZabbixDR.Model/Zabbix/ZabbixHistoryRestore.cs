@@ -1,6 +1,6 @@
 namespace ZabbixDR;
 
-/// <summary>The history and trends that were carried from kept data into the database in use.</summary>
+/// <summary>The history and trends that were copied from kept data into the database in use.</summary>
 [TypeData(nameof(Path), nameof(Values), nameof(Trends), nameof(UnpairedCount), SerializationDepth = 2)]
 public sealed record ZabbixHistoryRestore
 {
@@ -23,8 +23,8 @@ public sealed record ZabbixHistoryRestore
     public required long Trends { get; init; }
 
     /// <summary>
-    /// The items whose values from after the recovery's target stay behind. The result of a recovery run has the first
-    /// 1,000.
+    /// The items whose values from after the recovery's target were not copied. The result of a recovery run has the
+    /// first 1,000.
     /// </summary>
     public required IReadOnlyList<ZabbixUnpairedItem> Unpaired { get => field.Listed(); init; }
 

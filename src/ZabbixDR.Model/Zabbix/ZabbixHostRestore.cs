@@ -15,7 +15,7 @@ public sealed record ZabbixHostRestore
     /// <summary>The number of values and trends that the items had before the transaction; 0 if left out.</summary>
     public required long Values { get; init; }
 
-    /// <summary>How many of them production lacked, and has again.</summary>
+    /// <summary>How many of them were missing from production and have been restored.</summary>
     public long ValuesAdded { get; init; }
 
     /// <summary>The new technical names of the hosts that -RenameNewHost has renamed.</summary>
@@ -33,6 +33,6 @@ public sealed record ZabbixHostRestore
     /// <summary>The node on which the copy was made.</summary>
     public required string CopyNode { get; init; }
 
-    /// <summary>The duration, with the search for the transaction and the copy.</summary>
+    /// <summary>The duration, including the search for the transaction and making the copy.</summary>
     public required TimeSpan Elapsed { get; init; }
 }

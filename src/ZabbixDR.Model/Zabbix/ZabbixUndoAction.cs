@@ -12,6 +12,6 @@ public enum ZabbixUndoAction
     /// <summary>What the change has added is removed.</summary>
     Remove,
 
-    /// <summary>A later change is in the way.</summary>
+    /// <summary>A later change conflicts with the undo.</summary>
     Conflict,
 }

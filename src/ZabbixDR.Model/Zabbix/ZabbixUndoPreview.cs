@@ -1,6 +1,6 @@
 namespace ZabbixDR;
 
-/// <summary>One thing that an undo would write, or that is in its way. Secrets are masked.</summary>
+/// <summary>One thing that an undo would write, or that blocks it. Secrets are masked.</summary>
 public sealed record ZabbixUndoPreview
 {
     /// <summary>The transaction that would be undone.</summary>
@@ -19,12 +19,12 @@ public sealed record ZabbixUndoPreview
     /// <summary>The changed field. For an object that comes back or is removed, its main field.</summary>
     public string? Field { get; init; }
 
-    /// <summary>The value of now; null for a deleted object.</summary>
+    /// <summary>The current value; null for a deleted object.</summary>
     public string? Present { get; init; }
 
     /// <summary>The value that would come back; null for an object that would be removed.</summary>
     public string? Restored { get; init; }
 
-    /// <summary>Why the undo would be refused; null if this row is no reason.</summary>
+    /// <summary>Why the undo would be refused; null if this row does not block it.</summary>
     public string? Conflict { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace ZabbixDR;
 
-/// <summary>An item whose values in the kept data were not carried into the database in use.</summary>
+/// <summary>An item whose values in the kept data were not copied into the database in use.</summary>
 [TypeData(nameof(Host), nameof(Key), nameof(Reason), nameof(Rows), SerializationDepth = 2)]
 public sealed record ZabbixUnpairedItem
 {
@@ -13,7 +13,7 @@ public sealed record ZabbixUnpairedItem
     /// <summary>Its id in the kept data.</summary>
     public required long ItemId { get; init; }
 
-    /// <summary>Why it has no partner.</summary>
+    /// <summary>Why it has no matching item.</summary>
     public required ZabbixUnpairedReason Reason { get; init; }
 
     /// <summary>The number of its values and trends from after the recovery's target.</summary>

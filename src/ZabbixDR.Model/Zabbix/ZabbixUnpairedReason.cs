@@ -1,6 +1,6 @@
 namespace ZabbixDR;
 
-/// <summary>Why an item of the kept data has no partner in the database in use.</summary>
+/// <summary>Why an item of the kept data has no match in the database in use.</summary>
 public enum ZabbixUnpairedReason
 {
     /// <summary>No host has this name. It was created or renamed after the recovery's target.</summary>
@@ -9,7 +9,7 @@ public enum ZabbixUnpairedReason
     /// <summary>The host has no item with this key.</summary>
     ItemMissing,
 
-    /// <summary>The item has another type of information.</summary>
+    /// <summary>The item has a different type of information.</summary>
     TypeDiffers,
 
     /// <summary>Several items have this host and key.</summary>

@@ -9,7 +9,7 @@ namespace ZabbixDR.Commands.Backups;
 /// <remarks>
 /// <para>Use it before you move or replace the storage of a repository. It reverses Mount-PgBackRestRepository. The
 /// content of the repository stays, and so does the empty mount point. A second run changes nothing.</para>
-/// <para>It refuses if pgBackRest is running on the node (LockHeld), if another file system than the one in the
+/// <para>It refuses if pgBackRest is running on the node (LockHeld), if a file system other than the one in the
 /// topology is mounted there (RepositoryMountDiffers), or if a recovery run holds the node (RunHoldsNode).</para>
 /// <para>Until you mount the repository again, no backup can run. WAL for this repository waits on the node and can
 /// fill its disk.</para>
@@ -25,8 +25,9 @@ namespace ZabbixDR.Commands.Backups;
 public sealed class DismountPgBackRestRepositoryCommand : RepositoryMountCmdlet
 {
     /// <summary>
-    /// Unmount it although it is in use or its server is gone, and end the calls of archive-get and archive-push that
-    /// wait there. The other repositories then get their WAL again. A standby that waits for NFS may restart.
+    /// Unmounts it even if it is in use or its server is gone, and terminates the archive-get and archive-push calls
+    /// that are waiting for it. The other repositories then get their WAL again. A standby that waits for NFS may
+    /// restart.
     /// </summary>
     [Parameter]
     public SwitchParameter Force { get; set; }

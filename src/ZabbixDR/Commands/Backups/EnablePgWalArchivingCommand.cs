@@ -10,12 +10,12 @@ namespace ZabbixDR.Commands.Backups;
 /// </summary>
 /// <remarks>
 /// <para>Use it after Initialize-PgBackRestStanza. It compares the current settings with what the stanza in the
-/// topology needs, and changes only what differs. A command that does the same in other words stays as it is. If
-/// nothing differs, it asks nothing and changes nothing.</para>
+/// topology needs, and changes only what differs. An equivalent command that is written differently is left unchanged.
+/// If nothing differs, it does not prompt and changes nothing.</para>
 /// <para>In Patroni's dynamic configuration it sets archive_mode, archive_command, archive_timeout, restore_command,
-/// wal_level, and the replica methods pgbackrest and basebackup. restore_command always gets a time limit, so that a
-/// dead repository does not block a promotion. Before PostgreSQL 14, Patroni restarts the standbys for it. With several
-/// repositories, archive_command leaves out one that hangs, so that the others still get their WAL.</para>
+/// wal_level, and the replica methods pgbackrest and basebackup. restore_command always gets a timeout, so that a dead
+/// repository does not block a promotion. Before PostgreSQL 14, Patroni restarts the standbys for it. With several
+/// repositories, archive_command skips one that hangs, so that the others still get their WAL.</para>
 /// <para>It reads every node first. It changes nothing if a node does not answer, or if a node has settings that
 /// override these: in patroni.yml, or from ALTER SYSTEM (both ArchivingUnprepared). The error lists them, and says how
 /// to remove them. It also changes nothing if the stanza does not exist (RepositoryUnready), or if the primary has an
@@ -47,7 +47,7 @@ namespace ZabbixDR.Commands.Backups;
 [OutputType(typeof(PgWalArchiving))]
 public sealed class EnablePgWalArchivingCommand : DeploymentCmdlet
 {
-    /// <summary>Restarts PostgreSQL, one member at a time, where a setting waits for a restart.</summary>
+    /// <summary>Restarts PostgreSQL, one member at a time, where a restart is pending.</summary>
     [Parameter]
     public SwitchParameter Restart { get; set; }
 
@@ -57,7 +57,7 @@ public sealed class EnablePgWalArchivingCommand : DeploymentCmdlet
 
     /// <summary>
     /// Maximum time before PostgreSQL archives a WAL segment that is not full, such as 60s; up to 49d. It limits how
-    /// much a quiet database can lose. Default: the current value, or 60 seconds if there is none.
+    /// much an idle database can lose. Default: the current value, or 60 seconds if there is none.
     /// </summary>
     [Parameter]
     [Duration(IsLimit = true)]

@@ -6,8 +6,8 @@ namespace ZabbixDR.Commands.Backups;
 
 /// <summary>Gets the state of WAL archiving on the primary.</summary>
 /// <remarks>
-/// <para>Use it to see if WAL reaches the repository and how much is waiting. It reads pg_stat_archiver, the archiving
-/// settings, and the files that wait to be archived.</para>
+/// <para>Use it to see whether WAL reaches the repository and how much is waiting. It reads pg_stat_archiver, the
+/// archiving settings, and the files that wait to be archived.</para>
 /// <para>LastFailedWal keeps its value after archiving has recovered. Use IsFailing instead: it compares the times of
 /// the last failure and the last success.</para>
 /// <para>PushQueueMax is pgBackRest's archive-push-queue-max. If more WAL than this is waiting, pgBackRest drops WAL.

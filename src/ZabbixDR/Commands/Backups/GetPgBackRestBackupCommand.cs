@@ -13,7 +13,7 @@ namespace ZabbixDR.Commands.Backups;
 /// <remarks>
 /// <para>It asks pgBackRest on the leader. If it finds no leader, it asks the first node with role postgres or
 /// repository that answers. Source names the node.</para>
-/// <para>For a set that is kept beyond the retention, KeepReason says why, and KeptUntil until when.</para>
+/// <para>For a set that is kept beyond the retention, KeepReason says why, and KeptUntil says until when.</para>
 /// <para>A repository that cannot be read, or that does not contain the stanza, is an error and never an empty
 /// list.</para>
 /// </remarks>
@@ -35,8 +35,8 @@ namespace ZabbixDR.Commands.Backups;
 /// </example>
 /// <example>
 /// <code>Get-PgBackRestBackup -EligibleFor '2026-03-14 02:40:00+00' -Latest</code>
-/// <para>Gets the last set from which a recovery to this time can start. Test-PgRecoveryTarget tells if the WAL for it
-/// exists.</para>
+/// <para>Gets the last set from which a recovery to this time can start. Test-PgRecoveryTarget shows whether the WAL
+/// for it exists.</para>
 /// </example>
 /// <seealso cref="InvokePgBackRestBackupCommand"/>
 /// <seealso cref="RemovePgBackRestBackupCommand"/>

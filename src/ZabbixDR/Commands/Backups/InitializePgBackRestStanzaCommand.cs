@@ -7,8 +7,8 @@ namespace ZabbixDR.Commands.Backups;
 
 /// <summary>Creates the pgBackRest stanza in every repository and verifies that WAL arrives there.</summary>
 /// <remarks>
-/// <para>Use it after Install-PgBackRestConfiguration. It works on the current primary. A stanza that exists already
-/// stays as it is. A new repository also gets the histories of the timelines, without which nothing in it could be
+/// <para>Use it after Install-PgBackRestConfiguration. It works on the current primary. A stanza that already exists
+/// stays as it is. A new repository also gets the timeline history files, without which nothing in it could be
 /// recovered.</para>
 /// <para>It refuses if a repository is not mounted (RepositoryNotMounted), if pg1-path is not the data directory of the
 /// server (DataDirectoryDiffers), or if the stanza belongs to another database (StanzaOfOtherDatabase) or to another
@@ -16,7 +16,7 @@ namespace ZabbixDR.Commands.Backups;
 /// <para>At the end it reads the stanza back from every repository. Then pgbackrest check switches a WAL segment and
 /// waits until it arrives in each repository. A second run does only this. Use -SkipCheck if you turn archiving on
 /// later.</para>
-/// <para>Creating a stanza needs a lock that a push of WAL also takes, on the server or on the repository host. The
+/// <para>Creating a stanza needs a lock that a WAL push also takes, on the server or on the repository host. The
 /// command retries within -Timeout. If the lock stays busy, the error LockHeld says where it is.</para>
 /// </remarks>
 /// <example>
@@ -44,8 +44,8 @@ public sealed class InitializePgBackRestStanzaCommand : DeploymentCmdlet
     public SwitchParameter Upgrade { get; set; }
 
     /// <summary>
-    /// With -Upgrade: also if the stanza's database has the server's major version, and backups. A second attempt at
-    /// pg_upgrade needs it if the first one was backed up.
+    /// With -Upgrade: upgrades even if the stanza's database has the same major version as the server and has backups.
+    /// A second attempt at pg_upgrade needs it if the first one was backed up.
     /// </summary>
     [Parameter]
     public SwitchParameter Force { get; set; }

@@ -11,16 +11,16 @@ namespace ZabbixDR.Commands.Backups;
 /// Writes pgBackRest's configuration on the PostgreSQL nodes and repository hosts, from the topology.
 /// </summary>
 /// <remarks>
-/// <para>Use it to set up pgBackRest, and after each change in section pgbackrest of the topology. This section defines
-/// repositories, retention, keys and passphrase, compression, timeouts and paths. For options that it leaves out, the
-/// module has default values.</para>
+/// <para>Use it to set up pgBackRest, and after each change in the pgbackrest section of the topology. This section
+/// defines repositories, retention, keys and passphrase, compression, timeouts and paths. The module supplies defaults
+/// for options that it omits.</para>
 /// <para>-WhatIf shows the lines that would change on each node, without secrets. Before a new file replaces the old
-/// one, pgBackRest on that node must read every repository with it. If the new passphrase or keys do not open a
-/// repository, nothing is written (RepositoryNotOpened).</para>
-/// <para>Options for which the topology has no key stay, such as the address and the keys of a repository on Azure, GCS
-/// or SFTP. The type of such a repository is never changed (RepositoryTypeDiffers).</para>
+/// one, pgBackRest on that node must be able to read every repository with it. If the new passphrase or keys do not
+/// open a repository, nothing is written (RepositoryNotOpened).</para>
+/// <para>Options for which the topology has no key are preserved, such as the address and the keys of a repository on
+/// Azure, GCS or SFTP. The type of such a repository is never changed (RepositoryTypeDiffers).</para>
 /// <para>A warning names each setting that the node would lose, a retention that changes between days and backups, and
-/// a PGBACKREST_ variable that overrides the file. If a repository gets another path or bucket, the command says so
+/// a PGBACKREST_ variable that overrides the file. If a repository gets a different path or bucket, the command says so
 /// before it writes anything.</para>
 /// <para>If a repository's retention has keep, weekly, monthly or yearly, the file gets an unlimited retention, because
 /// pgBackRest would delete kept backups. If you remove these keys again, a warning lists the backups that pgBackRest
@@ -40,7 +40,7 @@ namespace ZabbixDR.Commands.Backups;
 /// </example>
 /// <example>
 /// <code>Install-PgBackRestConfiguration -Merge -Confirm:$false</code>
-/// <para>Sets the options of the topology and keeps everything else in the files. Does not ask.</para>
+/// <para>Sets the options of the topology and keeps everything else in the files. Does not prompt.</para>
 /// </example>
 /// <seealso cref="Checks.TestPgBackRestConfigurationCommand"/>
 /// <seealso cref="MountPgBackRestRepositoryCommand"/>
@@ -54,7 +54,7 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
     private readonly HashSet<int> _withoutStanza = [];
 
     /// <summary>
-    /// Also keeps the options that the topology could set and does not, comments, and the order of lines. Each option
+    /// Also keeps the options that the topology could set but does not, comments, and the order of lines. Each option
     /// is set in the section that pgBackRest takes it from.
     /// </summary>
     [Parameter]
@@ -62,7 +62,7 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
 
     /// <summary>
     /// Writes the file even if a repository cannot be reached for the test (RepositoryUnproven), or if pgBackRest will
-    /// then delete kept backups (KeptBackupsUnguarded). A repository that its passphrase does not open is still
+    /// then delete kept backups (KeptBackupsUnguarded). A repository that cannot be opened with its passphrase is still
     /// refused.
     /// </summary>
     [Parameter]

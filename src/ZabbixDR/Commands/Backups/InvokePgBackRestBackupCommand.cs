@@ -13,20 +13,20 @@ namespace ZabbixDR.Commands.Backups;
 /// pgBackRest there as the database user, and shows the progress. If the topology names a host for the repository,
 /// pgBackRest runs on that host and finds the primary itself. With backup-standby=y and no usable standby, it
 /// reads from the primary and warns.</para>
-/// <para>Before it asks you, it refuses in these cases:</para>
+/// <para>Before it prompts for confirmation, it refuses in these cases:</para>
 /// <list type="bullet">
 /// <item>The file system that the topology names for the repository is not mounted (RepositoryNotMounted).</item>
 /// <item>A recovery run holds the node (RunHoldsNode).</item>
-/// <item>Another pgBackRest works on the stanza on any node (LockHeld). pgBackRest's own lock covers only one
-/// host.</item>
+/// <item>Another pgBackRest process is working on the stanza on any node (LockHeld). pgBackRest's own lock covers only
+/// one host.</item>
 /// <item>The repository has too little disk space (BackupRoomMissing). The estimate is the largest of the last three
 /// backups of this type, plus 20%. There is no estimate for an object store or for the first backup of a type; -Verbose
 /// says so.</item>
 /// </list>
 /// <para>At the end it reads the new set back from the repository. It returns the set only if the set is there, all its
-/// WAL is archived, and no page checksum is wrong (BackupHasPageErrors). Only then do old sets expire, by the retention
-/// in the node's own configuration, or by that of the topology if the repository keeps backups. While the database has
-/// damaged pages, nothing expires, so that the last set without page errors stays.</para>
+/// WAL is archived, and no page checksum is wrong (BackupHasPageErrors). Only then do old sets expire, according to the
+/// retention in the node's own configuration, or in the topology if the repository keeps backups beyond the retention.
+/// While the database has damaged pages, nothing expires, so that the last set without page errors stays.</para>
 /// <para>Ctrl+C stops pgBackRest on the node and releases its lock. The next backup can resume from there. If there is
 /// no set that a differential or incremental backup can build on, pgBackRest takes a full backup and warns.</para>
 /// </remarks>
@@ -36,12 +36,12 @@ namespace ZabbixDR.Commands.Backups;
 /// </example>
 /// <example>
 /// <code>Invoke-PgBackRestBackup -Type Full -Wait -WaitTimeout 4h -Confirm:$false</code>
-/// <para>For a schedule: does not ask. If another backup is running on any node, waits up to 4 hours for its
-/// end.</para>
+/// <para>For a schedule: does not prompt. If another backup is running on any node, waits up to 4 hours for it to
+/// finish.</para>
 /// </example>
 /// <example>
 /// <code>Invoke-PgBackRestBackup -Type Full -KeepUntil 2030-06-30 -KeepReason 'Before the upgrade'</code>
-/// <para>Takes a backup that stays until that day, whatever the retention is.</para>
+/// <para>Takes a backup that is kept until that day, regardless of the retention.</para>
 /// </example>
 /// <example>
 /// <code>Invoke-PgBackRestBackup -Type Full -WhatIf</code>
@@ -80,8 +80,8 @@ public sealed class InvokePgBackRestBackupCommand : DeploymentCmdlet
     public TimeSpan Timeout { get; set; } = BackupRequest.DefaultTimeLimit;
 
     /// <summary>
-    /// If another pgBackRest works on the stanza, waits for its end instead of refusing. Does not wait for a recovery
-    /// run.
+    /// If another pgBackRest process is working on the stanza, waits for it to finish instead of refusing. Does not
+    /// wait for a recovery run.
     /// </summary>
     [Parameter]
     public SwitchParameter Wait { get; set; }
@@ -97,7 +97,7 @@ public sealed class InvokePgBackRestBackupCommand : DeploymentCmdlet
     public SwitchParameter SkipSpaceCheck { get; set; }
 
     /// <summary>
-    /// Keeps the new backup beyond the retention, as Protect-PgBackRestBackup does: for good, or until -KeepUntil.
+    /// Keeps the new backup beyond the retention, as Protect-PgBackRestBackup does: indefinitely, or until -KeepUntil.
     /// </summary>
     [Parameter]
     public SwitchParameter Keep { get; set; }

@@ -12,10 +12,10 @@ namespace ZabbixDR.Commands.Backups;
 /// postgres.</para>
 /// <para>On each node it creates the mount point, adds one line to /etc/fstab, and mounts the file system with this
 /// line. Every other byte of /etc/fstab stays the same, and the old file is kept as /etc/fstab.zabbixdr. If mounting
-/// fails (MountFailed), /etc/fstab is as before.</para>
-/// <para>Then it verifies the mount. In the kernel's mount table, source and type must match the topology. The
-/// database user must be able to write in the repository's directory (RepositoryNotWritable). An empty directory is
-/// given to that user. One with content never changes its owner: if the user cannot use it, the error
+/// fails (MountFailed), /etc/fstab is left unchanged.</para>
+/// <para>Then it verifies the mount. In the kernel's mount table, source and type must match the topology. The database
+/// user must be able to write in the repository's directory (RepositoryNotWritable). That user is made the owner of an
+/// empty directory. The owner of a directory with content is never changed: if the user cannot use it, the error
 /// RepositoryOwnerDiffers names the uid on each node. A second run changes nothing.</para>
 /// <para>It refuses if the program that mounts NFS is missing (PackageMissing) or if the mount point is not empty
 /// (MountPointInUse).</para>
@@ -28,7 +28,7 @@ namespace ZabbixDR.Commands.Backups;
 /// </example>
 /// <example>
 /// <code>Mount-PgBackRestRepository pg-siteB -Repository 1 -Confirm:$false</code>
-/// <para>Mounts repository 1 on one node and does not ask.</para>
+/// <para>Mounts repository 1 on one node and does not prompt.</para>
 /// </example>
 /// <seealso cref="DismountPgBackRestRepositoryCommand"/>
 /// <seealso cref="InstallPgBackRestConfigurationCommand"/>

@@ -6,20 +6,20 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Backups;
 
-/// <summary>Marks the present state of the database with a name, so that you can recover to it.</summary>
+/// <summary>Marks the current state of the database with a name, so that you can recover to it.</summary>
 /// <remarks>
 /// <para>Use it right before a risky change, such as an upgrade of Zabbix. It calls pg_create_restore_point() on the
 /// primary, switches the WAL segment, and returns when that is archived (RestorePointNotArchived).</para>
-/// <para>A restore point is no backup. It needs a backup from before, and expires with it. Give each one a new name:
+/// <para>A restore point is not a backup. It needs an earlier backup, and expires with it. Give each one a new name:
 /// PostgreSQL stops at the first one with the name after that backup.</para>
 /// </remarks>
 /// <example>
 /// <code>New-PgRestorePoint before-upgrade</code>
-/// <para>Makes a restore point for Restore-PgPointInTime -TargetName before-upgrade.</para>
+/// <para>Creates a restore point for Restore-PgPointInTime -TargetName before-upgrade.</para>
 /// </example>
 /// <example>
 /// <code>Test-PgRecoveryTarget -TargetName (New-PgRestorePoint "import-$(Get-Date -Format FileDateTime)").Name</code>
-/// <para>Makes one with a new name, and checks that a backup and the archive lead to it.</para>
+/// <para>Creates one with a new name, and checks that it can be reached from a backup and the WAL archive.</para>
 /// </example>
 /// <seealso cref="Recovery.RestorePgPointInTimeCommand"/>
 /// <seealso cref="Recovery.TestPgRecoveryTargetCommand"/>

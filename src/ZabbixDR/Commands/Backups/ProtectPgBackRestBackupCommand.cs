@@ -7,16 +7,16 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Backups;
 
-/// <summary>Keeps a backup set beyond the retention, until a date or for good.</summary>
+/// <summary>Keeps a backup set beyond the retention, until a date or indefinitely.</summary>
 /// <remarks>
 /// <para>Use it before an upgrade, or for an audit. The set stays, with the sets that it depends on and the WAL that
-/// makes it consistent. When the retention has passed it, the WAL after it expires, so it then restores only to its own
-/// end. The mark is stored in the repository. The command returns the set.</para>
+/// makes it consistent. Once the set is past its retention, the WAL after it expires, so it then restores only to its
+/// own end. The mark is stored in the repository. The command returns the set.</para>
 /// <para>The repository's retention in the topology must have keep, weekly, monthly or yearly (KeepingNotConfigured),
 /// and Install-PgBackRestConfiguration must have run since (RetentionGuardMissing). Otherwise pgBackRest would delete
 /// the set like any other.</para>
 /// <para>It refuses a set with page errors, and a set whose own WAL is missing. It also refuses while another
-/// pgBackRest works on the stanza (LockHeld).</para>
+/// pgBackRest process is working on the stanza (LockHeld).</para>
 /// </remarks>
 /// <example>
 /// <code>Protect-PgBackRestBackup 20260314-024512F -Until 2033-12-31 -Reason 'Audit of 2026'</code>
@@ -24,7 +24,7 @@ namespace ZabbixDR.Commands.Backups;
 /// </example>
 /// <example>
 /// <code>Get-PgBackRestBackup -Type Full -Latest | Protect-PgBackRestBackup -Reason 'Last one with Zabbix 7.0'</code>
-/// <para>Keeps the newest full backup for good.</para>
+/// <para>Keeps the newest full backup indefinitely.</para>
 /// </example>
 /// <seealso cref="UnprotectPgBackRestBackupCommand"/>
 /// <seealso cref="GetPgBackRestBackupCommand"/>
@@ -40,12 +40,12 @@ public sealed class ProtectPgBackRestBackupCommand : BackupMarkCmdlet
 
     /// <summary>
     /// End of the protection: a date such as 2030-06-30, which lasts to the end of that day in UTC, or a time with an
-    /// offset. Default: the set is kept for good.
+    /// offset. Default: the set is kept indefinitely.
     /// </summary>
     [Parameter, Moment, ValidateNotNullOrEmpty]
     public string? Until { get; set; }
 
-    /// <summary>Why the set is kept: one line of up to 200 characters. Default: the reason that it has.</summary>
+    /// <summary>Why the set is kept: one line of up to 200 characters. Default: its current reason.</summary>
     [Parameter, ValidateLength(1, 200), Form(TextForm.OneLine)]
     public string? Reason { get; set; }
 

@@ -14,17 +14,17 @@ namespace ZabbixDR.Commands.Backups;
 /// <remarks>
 /// <para>With a label or a piped set, it removes this set, the sets that depend on it, and the WAL that no other set
 /// needs. Without them, it applies the retention in the node's own pgbackrest.conf, as each backup does too. If a
-/// repository keeps backups, it applies the retention of the topology, and -WhatIf also lists what stays, and
-/// why.</para>
-/// <para>Before it asks you, it lists what would be removed, from a dry run of pgBackRest, and the exact command.
-/// Afterwards it reads the repositories again: the listed sets must be gone and nothing else (ExpiryUnproven). It
-/// returns the removed sets.</para>
+/// repository keeps backups beyond the retention, it applies the retention of the topology, and -WhatIf also lists what
+/// stays, and why.</para>
+/// <para>Before it prompts for confirmation, it lists what would be removed, from a dry run of pgBackRest, and the
+/// exact command. Afterwards it reads the repositories again: the listed sets must be gone, and no others
+/// (ExpiryUnproven). It returns the removed sets.</para>
 /// <para>It never removes the only full set of the database in a repository (LastFullBackup) or the last set without
 /// page errors (SoundBackupsNeeded). Without a label, it removes nothing while the newest set has page errors.</para>
 /// <para>It never removes a protected set, or a set that a protected one depends on (BackupKept). A weekly, monthly or
 /// yearly backup is removed only if you name it and add -Force.</para>
-/// <para>It refuses while another pgBackRest works on the stanza on any node (LockHeld), or while a recovery run holds
-/// the node (RunHoldsNode).</para>
+/// <para>It refuses while another pgBackRest process is working on the stanza on any node (LockHeld), or while a
+/// recovery run holds the node (RunHoldsNode).</para>
 /// </remarks>
 /// <example>
 /// <code>Remove-PgBackRestBackup 20260314-024512F -WhatIf</code>
@@ -32,11 +32,11 @@ namespace ZabbixDR.Commands.Backups;
 /// </example>
 /// <example>
 /// <code>Get-PgBackRestBackup | Where-Object HasPageErrors | Remove-PgBackRestBackup</code>
-/// <para>Removes the sets with damaged pages, and asks before each one.</para>
+/// <para>Removes the sets with damaged pages, and prompts before each one.</para>
 /// </example>
 /// <example>
 /// <code>Remove-PgBackRestBackup -Confirm:$false</code>
-/// <para>Removes what retention no longer covers, for example after you reduced it. Does not ask.</para>
+/// <para>Removes what retention no longer covers, for example after you reduced it. Does not prompt.</para>
 /// </example>
 /// <seealso cref="GetPgBackRestBackupCommand"/>
 /// <seealso cref="Recovery.GetPgRecoveryWindowCommand"/>

@@ -6,14 +6,15 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Backups;
 
-/// <summary>Tests if the backups and the WAL in the repositories can be restored.</summary>
+/// <summary>Tests whether the backups and the WAL in the repositories can be restored.</summary>
 /// <remarks>
 /// <para>Use it regularly, because pgBackRest's own commands do not find all damage: <c>verify</c> exits with 0
-/// whatever it finds and accepts a stanza with missing WAL. <c>info</c> and <c>check</c> report nothing either.</para>
+/// regardless of what it finds, and accepts a stanza with missing WAL. <c>info</c> and <c>check</c> report nothing
+/// either.</para>
 /// <para>By default it reads only lists of files, which takes seconds. It checks what pgBackRest says about the stanza,
-/// if each set has its manifests, and if all WAL exists that the sets need and that follows them, on every timeline.
-/// Missing WAL is late if the primary still has it, uploading if it is being written, and otherwise lost. WAL
-/// that has expired after a kept set, or by pgBackRest's <c>retention-archive</c>, is not missing.</para>
+/// whether each set has its manifests, and whether all WAL exists that the sets need and that follows them, on every
+/// timeline. Missing WAL is late if the primary still has it, uploading if it is being written, and otherwise lost. WAL
+/// that has expired after a kept set, or by pgBackRest's <c>retention-archive</c>, does not count as missing.</para>
 /// <para>With -Full, pgBackRest reads every file and compares it with its checksum. This takes as long as reading the
 /// whole repository.</para>
 /// <para>Each finding names the file, the sets that are lost, and the time range that can no longer be restored. The
@@ -32,7 +33,7 @@ namespace ZabbixDR.Commands.Backups;
 /// </example>
 /// <example>
 /// <code>Get-PgBackRestBackup -Latest | Test-PgBackRestRepository -Full</code>
-/// <para>Tells if the files of the newest set, and the WAL that it needs, are intact.</para>
+/// <para>Shows whether the files of the newest set, and the WAL that it needs, are intact.</para>
 /// </example>
 /// <seealso cref="Recovery.GetPgRecoveryWindowCommand"/>
 /// <seealso cref="Recovery.InvokePgRestoreDrillCommand"/>
@@ -44,7 +45,7 @@ public sealed class TestPgBackRestRepositoryCommand : DeploymentCmdlet
     private readonly List<(int? Repository, string? Set)> _given = [];
 
     /// <summary>
-    /// Labels of backup sets, or the sets themselves. The results then say whether these can be restored, and leave out
+    /// Labels of backup sets, or the sets themselves. The results then say whether these can be restored, and omit
     /// other faults. -Full still reads their whole repository. Default: everything.
     /// </summary>
     [Parameter(Position = 0, ValueFromPipeline = true)]

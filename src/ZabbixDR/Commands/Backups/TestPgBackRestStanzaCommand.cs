@@ -6,15 +6,15 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Backups;
 
-/// <summary>Tests if every repository contains the stanza of this cluster and its latest WAL.</summary>
+/// <summary>Tests whether every repository contains the stanza of this cluster and its latest WAL.</summary>
 /// <remarks>
-/// <para>Use it before a backup, or after one that failed. On the current primary it checks all that <c>pgbackrest
-/// check</c> needs, and changes nothing: the repository is mounted, pg1-path and pg1-port point to the running server,
-/// every repository has the stanza of this database and version, archiving is on and does not fail, and every
-/// repository has the last segment that PostgreSQL reports as archived.</para>
+/// <para>Use it before a backup, or after one that failed. On the current primary it checks everything that
+/// <c>pgbackrest check</c> needs, and changes nothing: the repository is mounted, pg1-path and pg1-port point to the
+/// running server, every repository has the stanza of this database and version, archiving is on and is not failing,
+/// and every repository has the last segment that PostgreSQL reports as archived.</para>
 /// <para>For a repository that passes, it returns the stanza. For any other, it reports an error with the reason, such
 /// as StanzaNotMade, ArchivingStopped or WalElsewhere.</para>
-/// <para><c>pgbackrest check</c> itself switches a WAL segment and needs the privileges of profile Operate.
+/// <para><c>pgbackrest check</c> itself switches a WAL segment and needs the privileges of the Operate profile.
 /// Initialize-PgBackRestStanza runs it at its end, and does only that if the stanza exists.</para>
 /// </remarks>
 /// <example>

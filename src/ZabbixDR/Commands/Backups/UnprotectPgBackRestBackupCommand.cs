@@ -4,18 +4,18 @@ using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Backups;
 
-/// <summary>Ends the protection of a backup set, so that the retention applies to it again.</summary>
+/// <summary>Removes the protection of a backup set, so that the retention applies to it again.</summary>
 /// <remarks>
-/// It removes only the mark, and returns the set. If the retention has passed the set, the next backup removes it. A
+/// It removes only the mark, and returns the set. If the set is past its retention, the next backup removes it. A
 /// weekly, monthly or yearly backup stays, and so does a set that another protected set depends on.
 /// </remarks>
 /// <example>
 /// <code>Unprotect-PgBackRestBackup 20260314-024512F</code>
-/// <para>Ends the protection of this set.</para>
+/// <para>Removes the protection of this set.</para>
 /// </example>
 /// <example>
 /// <code>Get-PgBackRestBackup | Where-Object KeepReason -like '*upgrade*' | Unprotect-PgBackRestBackup</code>
-/// <para>Ends the protection of the sets that were kept for an upgrade, and asks before each one.</para>
+/// <para>Removes the protection of the sets that were kept for an upgrade, and prompts before each one.</para>
 /// </example>
 /// <seealso cref="ProtectPgBackRestBackupCommand"/>
 /// <seealso cref="RemovePgBackRestBackupCommand"/>

@@ -7,7 +7,7 @@ namespace ZabbixDR.Commands.Checks;
 
 /// <summary>Finds the cause when backups, a repository or WAL archiving do not work.</summary>
 /// <remarks>
-/// <para>Start here when a backup or WAL archiving fails. The command checks from the cause towards the symptom:</para>
+/// <para>Start here when a backup or WAL archiving fails. The command checks in order from cause to symptom:</para>
 /// <list type="bullet">
 /// <item>the storage of the repositories on each node: file server, mount, owner, permissions, free space</item>
 /// <item>the object store: name, network, certificate, clock, keys, bucket, region, URI style</item>
@@ -17,7 +17,7 @@ namespace ZabbixDR.Commands.Checks;
 /// <para>Each finding says what is wrong, what was checked, and what to do. CausedBy names the finding that causes this
 /// one: fix that one first. A subject without a fault is Pass. A subject that could not be checked is Error and is
 /// always listed.</para>
-/// <para>The command changes nothing. Some checks need the privileges of profile Operate.</para>
+/// <para>The command changes nothing. Some checks need the privileges of the Operate profile.</para>
 /// </remarks>
 /// <example>
 /// <code>Debug-DrDeployment</code>
@@ -47,8 +47,8 @@ public sealed class DebugDrDeploymentCommand : DeploymentCmdlet
     public DrSubject[] Subject { get; set; } = Enum.GetValues<DrSubject>();
 
     /// <summary>
-    /// Maximum time for one subject on all nodes, such as 5m; up to 49d. A longer check is an Error. Default: 3
-    /// minutes.
+    /// Maximum time for one subject on all nodes, such as 5m; up to 49d. A check that times out is reported as Error.
+    /// Default: 3 minutes.
     /// </summary>
     [Parameter]
     [Alias("TimeLimit")]

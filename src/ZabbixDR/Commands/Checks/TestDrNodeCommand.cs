@@ -7,7 +7,7 @@ using ZabbixDR.Pipeline.Parameters;
 namespace ZabbixDR.Commands.Checks;
 
 /// <summary>
-/// Tests if the nodes are ready for backups and recoveries: connection, identity, clock, programs, disk space and
+/// Tests whether the nodes are ready for backups and recoveries: connection, identity, clock, programs, disk space and
 /// privileges.
 /// </summary>
 /// <remarks>

@@ -6,27 +6,27 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Checks;
 
-/// <summary>Tests if the deployment could be recovered now.</summary>
+/// <summary>Tests whether the deployment could be recovered now.</summary>
 /// <remarks>
 /// <para>Run it every day, for example from your monitoring. It runs all checks at the same time and changes nothing.
 /// Each check returns an object with a stable id, the expected and the actual value, and what to do. The recovery.*
-/// checks make the plans of Restore-PgPointInTime, Restore-EtcdSnapshot and Invoke-DrFailover: what these commands
-/// would refuse is a Fail here.</para>
+/// checks create the plans of Restore-PgPointInTime, Restore-EtcdSnapshot and Invoke-DrFailover: anything that these
+/// commands would refuse is a Fail here.</para>
 /// <para>The deployment is ready if no result is Fail or Error, and no Warn counts as a failure. By default, a Warn
-/// about a backup job or about failsafe mode does. Finding gives the reason:</para>
+/// about a backup job or about failsafe mode counts as a failure. Finding gives the reason:</para>
 /// <list type="bullet">
 /// <item>Pass: nothing to do.</item>
 /// <item>Warn: a recovery would work, but it may take longer, lose more or need manual work.</item>
 /// <item>Fail: a recovery would not work, or the next failure would prevent it.</item>
-/// <item>Error: the check could not be done, so nobody knows.</item>
+/// <item>Error: the check could not be done, so the result is unknown.</item>
 /// <item>Skipped: the check does not apply to this deployment.</item>
 /// </list>
-/// <para>A limit that you do not give comes from the section readiness of the topology file, or else has its default.
-/// The defaults suit the schedule of Install-DrSchedule, and WAL that is archived every minute. The same section
-/// accepts findings until a date: such a result keeps its status and has IsAccepted, and -Summary and -Quiet do not
-/// count it. Some warnings count as failures for them: see -FailOnWarning.</para>
-/// <para>With the profile Observe, the results about the management host come from Publish-DrReadiness. For a
-/// pipeline, the module's folder has the Pester tests Readiness.Tests.ps1.</para>
+/// <para>A limit that you do not specify comes from the readiness section of the topology file, or else has its
+/// default. The defaults suit the schedule of Install-DrSchedule, and WAL that is archived every minute. The same
+/// section accepts findings until a date: such a result keeps its status and has IsAccepted, and -Summary and -Quiet do
+/// not count it. Some warnings count as failures for them: see -FailOnWarning.</para>
+/// <para>With the Observe profile, the results about the management host come from Publish-DrReadiness. For a pipeline,
+/// the module's folder has the Pester tests Readiness.Tests.ps1.</para>
 /// </remarks>
 /// <example>
 /// <code>Test-DrReadiness</code>
@@ -56,7 +56,7 @@ namespace ZabbixDR.Commands.Checks;
 /// $failed = Test-DrReadiness | Where-Object Status -in Warn, Fail, Error
 /// $failed | Test-DrReadiness
 /// </code>
-/// <para>After a repair, runs only the checks again that had a finding, on all of their nodes.</para>
+/// <para>After a repair, reruns only the checks that had a finding, on all of their nodes.</para>
 /// </example>
 /// <seealso cref="PublishDrReadinessCommand"/>
 /// <seealso cref="DebugDrDeploymentCommand"/>
@@ -70,7 +70,7 @@ public sealed class TestDrReadinessCommand : ThresholdsCmdlet
     private readonly List<string> _ids = [];
 
     /// <summary>
-    /// Ids of the checks, or their earlier results. Wildcards are permitted. One that matches no check is an error.
+    /// Ids of the checks, or their earlier results. Wildcards are permitted. An id that matches no check is an error.
     /// Default: all checks.
     /// </summary>
     [Parameter(Position = 0, ValueFromPipeline = true)]
@@ -80,7 +80,7 @@ public sealed class TestDrReadinessCommand : ThresholdsCmdlet
     [ValidateNotNullOrEmpty]
     public string[] Id { get; set; } = ["*"];
 
-    /// <summary>Ids of checks to leave out. Wildcards are permitted. One that matches no check is an error.</summary>
+    /// <summary>Ids of checks to leave out. Wildcards are permitted. An id that matches no check is an error.</summary>
     [Parameter]
     [ArgumentCompleter(typeof(ReadinessIdCompleter))]
     [SupportsWildcards]

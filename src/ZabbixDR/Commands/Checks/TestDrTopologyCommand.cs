@@ -13,9 +13,9 @@ namespace ZabbixDR.Commands.Checks;
 /// members.</para>
 /// <para>It tries each login: to PostgreSQL, to Patroni's REST API, to etcd with the role root, and to the frontends if
 /// the file has an API token. It compares the repository's secrets with those on the nodes.</para>
-/// <para>Each fact returns an object. Its id is the key in the file. It has the expected and the actual value. A node
-/// that cannot be reached is one Error; the results of the other nodes are complete. The command changes nothing and
-/// shows no password.</para>
+/// <para>The command returns one object for each fact. Its id is the key in the file. It has the expected and the
+/// actual value. A node that cannot be reached is one Error; the results of the other nodes are complete. The command
+/// changes nothing and shows no password.</para>
 /// </remarks>
 /// <example>
 /// <code>Test-DrTopology | Where-Object Status -ne Pass | Format-List Id, Node, Finding, Remediation</code>

@@ -8,19 +8,19 @@ namespace ZabbixDR.Commands.Cluster;
 /// <summary>Adds a node to the etcd cluster, first as a learner and then as a voter.</summary>
 /// <remarks>
 /// <para>Use it to replace a lost member. A learner receives the data but has no vote, so a node that does not start
-/// costs no quorum. The command adds the learner, waits until etcd on the node has started and caught up, and promotes
-/// it to a voter. You can interrupt it and run it again: if the node is a learner already, it continues with the
-/// promotion.</para>
-/// <para>The command uses only etcd's API. What must be done on the node is your part:</para>
+/// does not endanger the quorum. The command adds the learner, waits until etcd on the node has started and caught up,
+/// and promotes it to a voter. You can interrupt it and run it again: if the node is already a learner, it continues
+/// with the promotion.</para>
+/// <para>The command uses only etcd's API. You must do the following on the node yourself:</para>
 /// <list type="bullet">
 /// <item>Before: if the node was a member, run Remove-EtcdMember. Stop etcd on the node, and move its data directory
-/// away or empty it.</item>
+/// aside or empty it.</item>
 /// <item>While the command waits: set ETCD_INITIAL_CLUSTER_STATE=existing, set ETCD_INITIAL_CLUSTER to the value in the
 /// warning (also in InitialCluster of Get-EtcdMember), and start etcd.</item>
 /// <item>After: nothing. Add the next node only then.</item>
 /// </list>
-/// <para>It refuses a node that is a voter already (EtcdMemberExists). Just after another member has started, etcd
-/// refuses changes for some seconds. The command waits for that, up to 30 seconds (EtcdMembersUnsettled).</para>
+/// <para>It refuses a node that is already a voter (EtcdMemberExists). Just after another member has started, etcd
+/// refuses changes for a few seconds. The command waits for that, up to 30 seconds (EtcdMembersUnsettled).</para>
 /// </remarks>
 /// <example>
 /// <code>Add-EtcdMember etcd-3</code>

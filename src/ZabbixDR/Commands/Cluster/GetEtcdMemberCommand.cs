@@ -7,8 +7,8 @@ namespace ZabbixDR.Commands.Cluster;
 
 /// <summary>Gets the members of the etcd cluster, as the cluster itself lists them.</summary>
 /// <remarks>
-/// <para>It asks the healthy member with the newest data. Without a quorum, it asks the member with most of the raft
-/// log; the list is then what this member knows. Use Test-EtcdEndpoint to see if a member is running.</para>
+/// <para>It asks the healthy member with the newest data. Without a quorum, it asks the member with the most complete
+/// raft log; the list is then what this member knows. Use Test-EtcdEndpoint to see if a member is running.</para>
 /// <para>Node is the node in the topology with the name or else the address of the member. Mismatch says how the two
 /// differ. A warning names each node that has the role etcd in the topology but is not a member.</para>
 /// </remarks>

@@ -3,13 +3,13 @@ using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Cluster;
 
-/// <summary>Gets Patroni's dynamic configuration and the settings that wait for a restart.</summary>
+/// <summary>Gets Patroni's dynamic configuration and the settings that are pending a restart.</summary>
 /// <remarks>
 /// <para>It asks the REST API of every node with role postgres and uses the first answer. AnsweredBy names the node. A
 /// setting that is not set shows Patroni's default. Settings in a node's own patroni.yml override these and are not
 /// shown.</para>
-/// <para>Pending lists the members on which a setting waits for a restart of PostgreSQL. With Patroni 4 and later, it
-/// names the setting too.</para>
+/// <para>Pending lists the members on which a changed setting requires a restart of PostgreSQL. With Patroni 4 and
+/// later, it names the setting too.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-PatroniConfiguration</code>

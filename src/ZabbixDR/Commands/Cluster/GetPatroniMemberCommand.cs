@@ -8,11 +8,11 @@ namespace ZabbixDR.Commands.Cluster;
 
 /// <summary>Gets the members of the Patroni cluster: role, state, timeline and lag.</summary>
 /// <remarks>
-/// <para>They are the Members of Get-PatroniCluster, which tells how the cluster is asked.</para>
+/// <para>These are the Members of Get-PatroniCluster. Its help explains how the cluster is queried.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-PatroniMember | Where-Object Site -eq B | Restart-PatroniMember -Pending</code>
-/// <para>Restarts the replicas of site B that have a setting that waits for it.</para>
+/// <para>Restarts the replicas of site B that have a pending restart.</para>
 /// </example>
 /// <example>
 /// <code>Get-PatroniMember | Where-Object -Not IsAnswering | Format-List Name, State, Reason</code>

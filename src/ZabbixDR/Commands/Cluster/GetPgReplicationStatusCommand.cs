@@ -9,10 +9,10 @@ namespace ZabbixDR.Commands.Cluster;
 /// <summary>Gets the standbys of the primary and how far each one is behind.</summary>
 /// <remarks>
 /// <para>It returns one object for each standby, with pg_stat_replication of the primary, the replication slot and the
-/// WAL that it keeps, and pg_stat_wal_receiver of the standby. FlushLagBytes is what you would lose with the
-/// primary.</para>
-/// <para>It also lists slots that nobody uses, because they keep WAL too, and nodes of the topology that do not
-/// replicate. Reason says why.</para>
+/// WAL that it keeps, and pg_stat_wal_receiver of the standby. FlushLagBytes is what you would lose if the primary were
+/// lost.</para>
+/// <para>It also lists unused slots, because they keep WAL too, and nodes of the topology that do not replicate. Reason
+/// says why.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-PgReplicationStatus</code>

@@ -19,11 +19,11 @@ namespace ZabbixDR.Commands.Cluster;
 /// </remarks>
 /// <example>
 /// <code>Invoke-PatroniSwitchover</code>
-/// <para>Asks you, then switches over to the most suitable member.</para>
+/// <para>Prompts for confirmation, then switches over to the most suitable member.</para>
 /// </example>
 /// <example>
 /// <code>Invoke-PatroniSwitchover -Candidate pg-siteB -WhatIf</code>
-/// <para>Tells if pg-siteB can take over. Changes nothing.</para>
+/// <para>Shows whether pg-siteB can take over. Changes nothing.</para>
 /// </example>
 /// <seealso cref="GetPatroniClusterCommand"/>
 /// <seealso cref="Recovery.InvokeDrSwitchbackCommand"/>
@@ -33,7 +33,7 @@ namespace ZabbixDR.Commands.Cluster;
 [NeedsCluster]
 public sealed class InvokePatroniSwitchoverCommand : DeploymentCmdlet
 {
-    /// <summary>New leader. Default: of the members that can take over, the one that is least behind.</summary>
+    /// <summary>New leader. Default: the member with the least lag among those that can take over.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true)]
     [TargetName(TargetKind.PatroniMember, Properties = ["Candidate"])]
     [Alias("Name")]

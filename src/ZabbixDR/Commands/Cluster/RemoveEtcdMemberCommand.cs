@@ -8,12 +8,12 @@ namespace ZabbixDR.Commands.Cluster;
 /// <remarks>
 /// <para>Use it for a member that is lost or that you want to rebuild. The member need not be running, and you need no
 /// preparation on its node.</para>
-/// <para>It refuses if the removal costs the quorum (EtcdRemovalCostsQuorum): a majority of the remaining voters must
-/// be healthy, and a voter that is not in the topology does not count as healthy. Before it removes a healthy member,
-/// it asks a second time. It checks all piped names before it removes the first member; at most one of them may be a
-/// healthy voter (EtcdVotersHealthy).</para>
+/// <para>It refuses if the cluster would lose its quorum (EtcdRemovalCostsQuorum): a majority of the remaining voters
+/// must be healthy, and a voter that is not in the topology does not count as healthy. Before it removes a healthy
+/// member, it asks a second time. It checks all piped names before it removes the first member; at most one of them may
+/// be a healthy voter (EtcdVotersHealthy).</para>
 /// <para>The command uses only etcd's API. If etcd runs on the node, it stops by itself and would fail at every start:
-/// stop and disable it there (systemctl disable --now etcd). Its data directory stays. Move it away or empty it before
+/// stop and disable it there (systemctl disable --now etcd). Its data directory stays. Move it aside or empty it before
 /// you add the node again with Add-EtcdMember.</para>
 /// </remarks>
 /// <example>
@@ -42,7 +42,7 @@ public sealed class RemoveEtcdMemberCommand : DeploymentCmdlet
     public string Id { get; set; } = "";
 
     /// <summary>
-    /// Removes a healthy member without the second question. Does not override EtcdRemovalCostsQuorum.
+    /// Removes a healthy member without the second confirmation prompt. Does not override EtcdRemovalCostsQuorum.
     /// </summary>
     [Parameter]
     public SwitchParameter Force { get; set; }

@@ -10,16 +10,16 @@ namespace ZabbixDR.Commands.Cluster;
 /// <summary>Deletes the data of a replica and lets Patroni rebuild it.</summary>
 /// <remarks>
 /// <para>Use it for a replica that does not start or can no longer follow the leader. Patroni tries the methods in
-/// postgresql.create_replica_methods of its patroni.yml in order. Method of the result names the one that was
+/// postgresql.create_replica_methods of its patroni.yml in order. The result's Method property names the one that was
 /// used.</para>
 /// <para>It refuses the leader (LeaderNotReset), and every member while there is no leader (NoLeaderToCopy). It also
 /// refuses while a recovery run holds the node (RunHoldsNode).</para>
-/// <para>It deletes nothing if the new replica could not follow: if its replication login fails
+/// <para>It deletes nothing if the new replica could not replicate: if its replication login fails
 /// (ReplicationLoginFails), or if Patroni would restore a backup that has damaged pages, is followed by a WAL gap, or
 /// is not in the primary's history (BackupCannotFollow). It also refuses if this server has WAL that neither the
-/// primary nor the archive has (ReplicaHasUniqueWal), unless you give -DiscardWal.</para>
-/// <para>With -Wait, the command returns when the replica streams. Several members are rebuilt one at a time, and each
-/// is waited for, so that only one standby is missing at a time.</para>
+/// primary nor the archive has (ReplicaHasUniqueWal), unless you specify -DiscardWal.</para>
+/// <para>With -Wait, the command returns when the replica streams. Several members are rebuilt one at a time, and the
+/// command waits for each, so that only one standby is missing at a time.</para>
 /// </remarks>
 /// <example>
 /// <code>Reset-PatroniMember pg-siteB -Wait</code>
@@ -60,7 +60,7 @@ public sealed class ResetPatroniMemberCommand : DeploymentCmdlet
     [ValidateNotNull]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromHours(2);
 
-    /// <summary>Cancels what Patroni is doing on the member already, such as an earlier reset.</summary>
+    /// <summary>Cancels what Patroni is already doing on the member, such as an earlier reset.</summary>
     [Parameter]
     public SwitchParameter Force { get; set; }
 

@@ -12,12 +12,12 @@ namespace ZabbixDR.Commands.Cluster;
 /// <para>Use it to apply settings that need a restart. Patroni does the restart, so it does not treat it as a failure.
 /// Replicas come first and the leader last. The command waits until each member runs again, and a replica until it
 /// streams. If one does not come back, the leader is not restarted (LeaderKept).</para>
-/// <para>It restarts the leader only with -IncludeLeader (LeaderSpared), because no server accepts writes meanwhile. It
-/// refuses while a recovery run holds the node (RunHoldsNode).</para>
+/// <para>It restarts the leader only with -IncludeLeader (LeaderSpared), because no server accepts writes during the
+/// restart. It refuses while a recovery run holds the node (RunHoldsNode).</para>
 /// </remarks>
 /// <example>
 /// <code>Restart-PatroniMember -Pending -IncludeLeader</code>
-/// <para>Restarts every member with a setting that waits for it, replicas first, the leader last.</para>
+/// <para>Restarts every member with a pending restart, replicas first, the leader last.</para>
 /// </example>
 /// <example>
 /// <code>Restart-PatroniMember pg-siteB -WhatIf</code>
@@ -41,8 +41,8 @@ public sealed class RestartPatroniMemberCommand : DeploymentCmdlet
     public string[] Name { get; set; } = [];
 
     /// <summary>
-    /// Restarts only members with a setting that waits for it: all of them, or those of -Name. Other members of -Name
-    /// are returned and not restarted.
+    /// Restarts only members with a pending restart: all of them, or those of -Name. Other members of -Name are
+    /// returned and not restarted.
     /// </summary>
     [Parameter]
     public SwitchParameter Pending { get; set; }

@@ -7,7 +7,7 @@ namespace ZabbixDR.Commands.Cluster;
 /// <summary>Ends Patroni's maintenance mode, so that automatic failover works again.</summary>
 /// <remarks>
 /// It reverses Suspend-PatroniCluster. It returns when every member that answers has seen the change, normally within
-/// two loops of Patroni. If the cluster is not paused, nothing changes. It refuses while a recovery run holds the node
+/// two Patroni loops. If the cluster is not paused, nothing changes. It refuses while a recovery run holds the node
 /// (RunHoldsNode).
 /// </remarks>
 /// <example>

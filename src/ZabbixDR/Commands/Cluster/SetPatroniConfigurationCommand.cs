@@ -14,7 +14,7 @@ namespace ZabbixDR.Commands.Cluster;
 /// <para>It refuses values that Patroni would silently change (PatroniConfigurationUnfit): a ttl shorter than loop_wait
 /// + 2 × retry_timeout, values below Patroni's minimum, and parameters that belong to each node. It also refuses while
 /// a recovery run holds the node (RunHoldsNode).</para>
-/// <para>Some parameters need a restart. Pending of the result lists the members that wait for it.
+/// <para>Some parameters need a restart. The result's Pending property lists the members that need one.
 /// Restart-PatroniMember -Pending restarts them.</para>
 /// </remarks>
 /// <example>
@@ -37,7 +37,7 @@ public sealed class SetPatroniConfigurationCommand : PatroniClusterCmdlet
     [Duration]
     public TimeSpan Ttl { get; set; }
 
-    /// <summary>Pause between two checks of the DCS by a member, such as 10s.</summary>
+    /// <summary>Interval between two checks of the DCS by a member, such as 10s.</summary>
     [Parameter]
     [Duration]
     public TimeSpan LoopWait { get; set; }

@@ -8,9 +8,9 @@ namespace ZabbixDR.Commands.Cluster;
 /// <remarks>
 /// <para>Use it for work that must not cause a failover. PostgreSQL continues to run, even if you stop Patroni. Run
 /// Resume-PatroniCluster afterwards.</para>
-/// <para>It returns when every member that answers has seen the change, normally within two loops of Patroni. A member
-/// that has not is an error (PauseUnseen), because it may still fail over. If the cluster is paused already, nothing
-/// changes. It refuses while a recovery run holds the node (RunHoldsNode).</para>
+/// <para>It returns when every member that answers has seen the change, normally within two Patroni loops. A member
+/// that has not seen it causes an error (PauseUnseen), because it may still fail over. If the cluster is already
+/// paused, nothing changes. It refuses while a recovery run holds the node (RunHoldsNode).</para>
 /// </remarks>
 /// <example>
 /// <code>Suspend-PatroniCluster</code>
@@ -18,7 +18,7 @@ namespace ZabbixDR.Commands.Cluster;
 /// </example>
 /// <example>
 /// <code>Get-PatroniCluster | Suspend-PatroniCluster -Confirm:$false</code>
-/// <para>Pauses this cluster and does not ask.</para>
+/// <para>Pauses this cluster and does not prompt.</para>
 /// </example>
 /// <seealso cref="ResumePatroniClusterCommand"/>
 /// <seealso cref="GetPatroniClusterCommand"/>

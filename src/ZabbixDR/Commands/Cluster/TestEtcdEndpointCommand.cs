@@ -6,13 +6,13 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Cluster;
 
-/// <summary>Tests if the etcd members are healthy.</summary>
+/// <summary>Tests whether the etcd members are healthy.</summary>
 /// <remarks>
 /// <para>It asks every member at the same time for its status, logs in, and runs a linearizable read, which needs a
 /// quorum. State is Healthy, or one of these, with the cause in Reason:</para>
 /// <list type="bullet">
-/// <item>Unreachable: the member does not answer. This takes access.connectTimeout of the topology (10 seconds by
-/// default), and 5 seconds for an answer. It does not delay the other members.</item>
+/// <item>Unreachable: the member does not answer. Detecting this takes access.connectTimeout of the topology (10
+/// seconds by default), and 5 seconds for an answer. It does not delay the other members.</item>
 /// <item>Refused: the member's certificate or our password is not accepted.</item>
 /// <item>Unhealthy: the member has no leader, or an alarm.</item>
 /// </list>

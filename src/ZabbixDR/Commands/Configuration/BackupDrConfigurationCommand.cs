@@ -15,22 +15,23 @@ namespace ZabbixDR.Commands.Configuration;
 /// mode, links, times, ACLs and extended attributes. The first entry, manifest.json, lists for each node the requested
 /// paths, missing paths, errors, the SHA-256 of each file, and what a rebuild also needs: packages, enabled units,
 /// users and groups.</para>
-/// <para>It follows references: it also takes the certificates, includes and scripts that units, cron jobs and
-/// configuration files name, and notes the folders that they need.</para>
+/// <para>It follows references: it also includes the certificates, includes and scripts that units, cron jobs and
+/// configuration files refer to, and records the folders that they need.</para>
 /// <para>The archive contains private keys. Only its owner can read it. With configuration.key it is also encrypted and
-/// protected against changes. The printed runbook says how to open it without this module.</para>
+/// protected against tampering. The printed runbook says how to open it without this module.</para>
 /// <para>It copies the archive to the nodes in configuration.copies, where each copy is verified, and returns them in
-/// Copies. Then it removes archives that are older than configuration.keepDays in all places, but never the newest
+/// Copies. Then it removes archives that are older than configuration.keepDays in all locations, but never the newest
 /// complete one, nor the only one with the main file of a service. With -Directory it removes nothing.</para>
 /// <para>If a node no longer has the main configuration file of a service, such as zabbix_server.conf, and an older
 /// archive does, the new archive is Partial. A warning says how to put the file back.</para>
-/// <para>The same holds for a service beside the roles, such as HAProxy, keepalived, a web server or a Zabbix proxy,
-/// that is no longer enabled, or has only the settings of its package. The last archive with that service stays in use
-/// for the node, and does not expire, until the service is back or you use -AcceptServiceRemoval.</para>
+/// <para>The same applies to a service outside the topology's roles, such as HAProxy, keepalived, a web server or a
+/// Zabbix proxy, that is no longer enabled, or has only the default settings of its package. The last archive with that
+/// service stays in use for the node, and does not expire, until the service is back or you use
+/// -AcceptServiceRemoval.</para>
 /// <para>A node that cannot be read is an error, and the archive of the other nodes has the status Partial. The command
 /// abandons a node that stops answering during the transfer after 15 to 30 seconds, and one whose files are larger than
-/// 1 GiB. It uses at most two thirds of the free disk space. Errors come last, so the archive is copied and old ones
-/// expire also with -ErrorAction Stop.</para>
+/// 1 GiB. It uses at most two thirds of the free disk space. Errors are reported last, so the archive is copied and old
+/// ones expire even with -ErrorAction Stop.</para>
 /// </remarks>
 /// <example>
 /// <code>Backup-DrConfiguration</code>
@@ -62,8 +63,8 @@ public sealed class BackupDrConfigurationCommand : StoreCmdlet
     public string? Directory { get; set; }
 
     /// <summary>
-    /// Adds the SSH host keys. With them, a rebuilt host is known to everybody who knew the old one. So is anybody else
-    /// who has the archive: use it only with configuration.key.
+    /// Adds the SSH host keys. With them, a rebuilt host is trusted by every client that trusted the old one. Anybody
+    /// who has the archive can also impersonate the host: use it only with configuration.key.
     /// </summary>
     [Parameter]
     public SwitchParameter IncludeHostKey { get; set; }

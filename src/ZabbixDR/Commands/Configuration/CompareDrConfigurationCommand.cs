@@ -13,16 +13,15 @@ namespace ZabbixDR.Commands.Configuration;
 /// Compares the configuration files of the nodes with an archive, or a node with its peer at the other site.
 /// </summary>
 /// <remarks>
-/// <para>It returns one object for each path that differs, and nothing if all is the same. Changed: the content, owner,
-/// mode or link target differs. Added: the archive does not have the path. Removed: only the archive has it. Times do
-/// not count.</para>
+/// <para>It returns one object for each path that differs, and nothing if there are no differences. Changed: the
+/// content, owner, mode or link target differs. Added: the archive does not have the path. Removed: only the archive
+/// has it. Timestamps are ignored.</para>
 /// <para>It reads the paths that Backup-DrConfiguration stored, as root. Only the hashes are transferred, and the
 /// content of changed text files up to 256 KiB. Difference shows their lines as a unified diff.</para>
-/// <para>Secrets are masked: in Difference, ******** replaces everything after words such as password, key or token. Of
-/// private keys and files that are named after a secret, no line is shown.</para>
+/// <para>Secrets are masked: in Difference, ******** replaces everything after words such as password, key or token.
+/// For private keys and files that are named after a secret, no line is shown.</para>
 /// <para>With -Twin, each node is compared with the node at the other site that has the same roles, which takes the
-/// place of the archive. Their own names and addresses do not count. Expect differences in certificates and
-/// keys.</para>
+/// place of the archive. Their own names and addresses are ignored. Expect differences in certificates and keys.</para>
 /// <para>Pipe the result to Restore-DrConfiguration to put the archived files back.</para>
 /// </remarks>
 /// <example>

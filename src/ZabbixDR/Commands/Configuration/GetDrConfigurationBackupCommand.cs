@@ -15,9 +15,9 @@ namespace ZabbixDR.Commands.Configuration;
 /// management host, and in configuration.nodeDirectory on the nodes in configuration.copies.</para>
 /// <para>It reads the manifest of each archive on the management host. An encrypted archive is authenticated first, so
 /// one that was changed is Damaged. Copies on nodes are listed and not opened: they are Unread. A node that cannot be
-/// asked is an error; the other places are still listed.</para>
+/// queried is an error; the other locations are still listed.</para>
 /// <para>They are sorted by the time in their names. An archive with a time in the future was made while a clock was
-/// wrong, and is the last one.</para>
+/// wrong, and is listed last.</para>
 /// <para>After them come the archives of a backup script, zabbix-config-YYYYMMDD_HHMMSS.tar.gz: in the same directory
 /// here, and in /var/backups/zabbix-config on every node. Their HasManifest is false, and the time in their names is
 /// read as UTC. They can be tested, compared and restored, and are never removed.</para>

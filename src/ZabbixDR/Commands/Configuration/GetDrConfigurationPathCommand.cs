@@ -8,10 +8,10 @@ namespace ZabbixDR.Commands.Configuration;
 
 /// <summary>Gets the paths that Backup-DrConfiguration reads on each node.</summary>
 /// <remarks>
-/// <para>The roles of a node decide its paths. configuration.include and configuration.exclude of the topology add and
-/// remove some. Use the list to configure a central backup agent, or to see what is covered.</para>
-/// <para>A backup also takes the files that units, cron jobs and configuration files name. The list ends with those
-/// that the newest archive has.</para>
+/// <para>The roles of a node determine its paths. configuration.include and configuration.exclude of the topology add
+/// and remove some. Use the list to configure a central backup agent, or to see what is covered.</para>
+/// <para>A backup also includes the files that units, cron jobs and configuration files refer to. The list ends with
+/// those that the newest archive has.</para>
 /// <para>The command connects to no node. Packages of Debian and of RHEL use different paths, so a node has only some
 /// of the optional ones. localhost is the management host.</para>
 /// </remarks>

@@ -7,26 +7,27 @@ namespace ZabbixDR.Commands.Configuration;
 
 /// <summary>Removes old configuration archives from the management host and from the nodes with copies.</summary>
 /// <remarks>
-/// <para>It applies the rules in each place separately: on the management host, and on each node in
+/// <para>It applies the rules in each location separately: on the management host, and on each node in
 /// configuration.copies. -OlderThan removes what is older than this age. -KeepLast keeps this number of the newest
-/// usable archives, and all that is newer than the oldest of them. With both, it removes only what both rules allow. If
-/// you pipe archives, the rules apply only to these; without a rule, all of them are removed.</para>
-/// <para>It never removes the newest complete archive of a place, nor the newest usable one, nor one that has the main
-/// file of a service, such as zabbix_server.conf, which newer ones lack. A warning tells if a rule selected one of
-/// them. To find them, it reads the newest archives completely: damaged ones do not count. If a place has no usable
-/// archive, it removes nothing there and reports an error (ConfigurationBackupNoneUsable).</para>
+/// usable archives, and everything that is newer than the oldest of them. With both, it removes only what both rules
+/// allow. If you pipe archives, the rules apply only to these; without a rule, all of them are removed.</para>
+/// <para>It never removes the newest complete archive in a location, nor the newest usable one, nor one that has the
+/// main file of a service, such as zabbix_server.conf, which newer ones lack. A warning is shown if a rule selected one
+/// of them. To find them, it reads the newest archives completely: damaged ones do not count. If a location has no
+/// usable archive, it removes nothing there and reports an error (ConfigurationBackupNoneUsable).</para>
 /// <para>If the topology keeps database backups beyond the retention, a complete archive from the time of each kept
 /// backup stays too. If those backups cannot be read, it removes nothing (ConfigurationKeptSetsUnknown).</para>
-/// <para>A file that is dated more than a day ahead does not count for -KeepLast, and no rule removes it.</para>
+/// <para>A file that is dated more than a day in the future does not count for -KeepLast, and no rule removes
+/// it.</para>
 /// </remarks>
 /// <example>
 /// <code>Remove-DrConfigurationBackup -OlderThan 30d -KeepLast 5 -Confirm:$false</code>
-/// <para>For a schedule: removes what is older than 30 days, but keeps five usable archives in each place. Does not
-/// ask.</para>
+/// <para>For a schedule: removes what is older than 30 days, but keeps five usable archives in each location. Does not
+/// prompt.</para>
 /// </example>
 /// <example>
 /// <code>Get-DrConfigurationBackup | Where-Object Status -eq Partial | Remove-DrConfigurationBackup</code>
-/// <para>Removes the archives on the management host that lack something, and asks before each one.</para>
+/// <para>Removes the archives on the management host that are incomplete, and prompts before each one.</para>
 /// </example>
 /// <seealso cref="GetDrConfigurationBackupCommand"/>
 /// <seealso cref="BackupDrConfigurationCommand"/>
@@ -47,7 +48,7 @@ public sealed class RemoveDrConfigurationBackupCommand : StoreCmdlet
     [Duration]
     public TimeSpan? OlderThan { get; set; }
 
-    /// <summary>Number of the newest usable archives to keep in each place, 1 or more.</summary>
+    /// <summary>Number of the newest usable archives to keep in each location, 1 or more.</summary>
     [Parameter]
     [ValidateRange(1, int.MaxValue)]
     public int? KeepLast { get; set; }

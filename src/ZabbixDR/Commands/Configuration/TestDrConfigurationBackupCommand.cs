@@ -7,11 +7,11 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Configuration;
 
-/// <summary>Tests if configuration archives are complete and undamaged.</summary>
+/// <summary>Tests whether configuration archives are complete and undamaged.</summary>
 /// <remarks>
 /// <para>It reads each archive from beginning to end, and compares every file in it with the SHA-256 of the manifest.
-/// An encrypted archive needs configuration.key, and is first verified to be unchanged. A copy on a node is sent here
-/// for the test.</para>
+/// An encrypted archive needs configuration.key, and is first verified to be unchanged. A copy on a node is transferred
+/// to this machine for the test.</para>
 /// <para>Only Complete means that the archive has everything. Partial is usable, and Reason names the gaps. Never
 /// restore from a Damaged archive. The test also refuses archives that could do harm: names that point outside a node's
 /// folder, devices, and content that the manifest does not have.</para>

@@ -10,9 +10,9 @@ namespace ZabbixDR.Commands.Evidence;
 /// <para>The page has the verdict of Test-DrReadiness, what to fix first, a picture of the sites, the recovery windows
 /// with their gaps, size and duration of the backups, RPO and RTO beside their objectives, and the last restore drills
 /// and recoveries. What cannot be read is marked as not known, with the reason.</para>
-/// <para>The page needs no other file and has no script. It suits a phone and a printer. It has no secret, but it names
-/// hosts, addresses and weak points. The command changes nothing on the nodes, and succeeds whatever the verdict
-/// is.</para>
+/// <para>The page is self-contained and has no scripts. It is suitable for a phone and for printing. It contains no
+/// secrets, but it names hosts, addresses and weak points. The command changes nothing on the nodes, and succeeds
+/// regardless of the verdict.</para>
 /// </remarks>
 /// <example>
 /// <code>Export-DrReport ./report.html</code>
@@ -23,7 +23,7 @@ namespace ZabbixDR.Commands.Evidence;
 /// $readiness = Test-DrReadiness -Summary
 /// $readiness | Export-DrReport /srv/share/zabbix.html -Force
 /// </code>
-/// <para>Replaces an older report, with results that the script has already.</para>
+/// <para>Replaces an older report, with results that the script already has.</para>
 /// </example>
 /// <seealso cref="Checks.TestDrReadinessCommand"/>
 /// <seealso cref="GetDrRecoveryObjectiveCommand"/>

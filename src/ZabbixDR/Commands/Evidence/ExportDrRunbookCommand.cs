@@ -6,13 +6,13 @@ namespace ZabbixDR.Commands.Evidence;
 
 /// <summary>Writes a printable runbook for this deployment, for somebody who does not have the module.</summary>
 /// <remarks>
-/// <para>Each disaster has a numbered section: the manual's recovery by hand, with the hosts, paths and units of
-/// this deployment. Each command fits on paper, and says on which host to type it and what to expect. What changes,
-/// such as the primary or the newest backup, is looked up by a printed command.</para>
+/// <para>Each disaster has a numbered section: the manual procedure from the documentation, with the hosts, paths and
+/// units of this deployment. Each command fits on paper, and says on which host to type it and what to expect. For
+/// values that change, such as the primary or the newest backup, the runbook has a command to look them up.</para>
 /// <para>It reads the settings of the services, and changes nothing on the nodes. If a node cannot be read, its
 /// commands are missing. A warning and the first page then say so.</para>
 /// <para>It writes Markdown pages, and runbook.html with all of them, which prints well. Secrets are not included, only
-/// the places where they are stored. Make the runbook again after changes of the deployment, and keep a printed copy
+/// the places where they are stored. Regenerate the runbook after changes to the deployment, and keep a printed copy
 /// away from the hosts.</para>
 /// </remarks>
 /// <example>

@@ -6,12 +6,12 @@ namespace ZabbixDR.Commands.Monitoring;
 
 /// <summary>Writes the results of Test-DrReadiness to a file in Prometheus's text format.</summary>
 /// <remarks>
-/// <para>The file is for node_exporter's textfile collector. It is replaced in one step, so a reader never sees half of
+/// <para>The file is for node_exporter's textfile collector. It is replaced atomically, so a reader never sees half of
 /// it. It has the status of each check, the verdict, the scheduled jobs, and for each repository the time of the newest
 /// backup and the recovery window. A figure that could not be read is left out. The scheduled job Readiness writes the
 /// file in monitoring.prometheusFile of the topology.</para>
-/// <para>A filtered pipeline updates only the checks that it has. All other lines of the file stay. A file with other
-/// content is not replaced (MetricFileForeign).</para>
+/// <para>A filtered pipeline updates only the checks that it contains. All other lines of the file stay. A file with
+/// other content is not replaced (MetricFileForeign).</para>
 /// </remarks>
 /// <example>
 /// <code>Test-DrReadiness | Export-DrMetric /var/lib/prometheus/node-exporter/zabbixdr.prom</code>

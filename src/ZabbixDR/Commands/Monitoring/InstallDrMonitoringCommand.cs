@@ -10,7 +10,7 @@ namespace ZabbixDR.Commands.Monitoring;
 /// <summary>Imports the template ZabbixDR into Zabbix, and creates the host that receives the results.</summary>
 /// <remarks>
 /// <para>The template discovers checks, scheduled jobs and repositories. A check that does not pass opens a problem
-/// with its remedy, and so does silence for 3 hours. The dashboard of the host shows the backup age, the recovery
+/// with its remedy, and so do 3 hours without results. The dashboard of the host shows the backup age, the recovery
 /// window and the last verified restore. Your own actions in Zabbix decide who is notified.</para>
 /// <para>monitoring.zabbix of the topology has the name of the host, its group and its encryption. Run the command
 /// again after you change the encryption, and after an upgrade of the module. It deletes nothing, and keeps the macros,

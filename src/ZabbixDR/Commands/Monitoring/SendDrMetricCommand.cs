@@ -7,14 +7,16 @@ namespace ZabbixDR.Commands.Monitoring;
 
 /// <summary>Sends the results of Test-DrReadiness to the active Zabbix server.</summary>
 /// <remarks>
-/// <para>Run Install-DrMonitoring first. The scheduled job Readiness then sends by itself. Each check is one item, with
-/// the worst of its results. Fail, Error and Warn open a problem with the remedy; an accepted finding opens none. It
-/// also sends the verdict, the scheduled jobs, and for each repository the backup age and the recovery window.</para>
+/// <para>Run Install-DrMonitoring first. The scheduled job Readiness then sends the results automatically. Each check
+/// is one item, with the worst of its results. Fail, Error and Warn open a problem with the remedy; an accepted finding
+/// opens none. It also sends the verdict, the scheduled jobs, and for each repository the backup age and the recovery
+/// window.</para>
 /// <para>It tries each node with role zabbix-server, by default through SSH. monitoring.zabbix of the topology has the
 /// route, the port, and a pre-shared key or certificates. Zabbix refuses values until it has discovered their items, so
 /// the first run waits for that.</para>
-/// <para>A filtered pipeline updates only the checks that it has. It sends no verdict and does not end the silence. A
-/// check of which only some results arrive is sent only if they are Fail or Error.</para>
+/// <para>A filtered pipeline updates only the checks that it contains. It sends no verdict and does not close the
+/// problem about missing results. If only some results of a check arrive, they are sent only if they are Fail or
+/// Error.</para>
 /// </remarks>
 /// <example>
 /// <code>Test-DrReadiness | Send-DrMetric</code>
@@ -38,8 +40,8 @@ namespace ZabbixDR.Commands.Monitoring;
 public sealed class SendDrMetricCommand : MetricCmdlet
 {
     /// <summary>
-    /// Also writes the Prometheus file, and calls the heartbeat URL and the hook, as far as section monitoring of the
-    /// topology names them. Without monitoring.zabbix, a Zabbix that is down or lacks the host is then no error.
+    /// Also writes the Prometheus file, and calls the heartbeat URL and the hook, if the monitoring section of the
+    /// topology names them. Without monitoring.zabbix, a Zabbix that is down or lacks the host does not cause an error.
     /// </summary>
     [Parameter]
     public SwitchParameter AllReceivers { get; set; }

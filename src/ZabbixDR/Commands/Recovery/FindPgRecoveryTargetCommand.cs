@@ -14,31 +14,32 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Use it when data is lost and you need the exact point in time. It reads the archived WAL between two times
 /// with pg_waldump on a node. It returns each committed transaction that dropped, truncated or rewrote a relation or
 /// deleted rows, with its time, its number, and the number of rows in each relation. With -All, it also returns the
-/// others. They come in the order of the WAL, in which a recovery replays them. Changes of a subtransaction count for
-/// its transaction, unless they were rolled back.</para>
+/// others. They are returned in WAL order, which is the order in which a recovery replays them. Changes of a
+/// subtransaction count toward its parent transaction, unless they were rolled back.</para>
 /// <para>Zabbix's audit log adds the user and the names: "Admin deleted 50 hosts: web01, web02, web03, …". -Name and
 /// -User search in it first, and then read only the WAL around its entries. They cannot find a change without an entry.
 /// Use -Table for that: hostmacro for a host's macro that was changed through the API, and hosts_templates for an
 /// unlinked template. A warning says if the log is off.</para>
 /// <para>The work of Zabbix's housekeeper, the compression of chunks and the retention of chunks and partitions are
 /// marked, and -ExcludeHousekeeping leaves them out. The WAL does not say who made a change: a partition that was
-/// dropped by hand is marked as retention too. Chunks and partitions count for their parent table.</para>
+/// dropped by hand is marked as retention too. Chunks and partitions count toward their parent table.</para>
 /// <para>If the results go straight to the screen, compression is only counted. A pipeline, a variable, a file and a
 /// script receive all transactions, so add | Format-Table to see them.</para>
 /// <para>To undo a transaction, pipe it into Undo-ZabbixChange or Restore-ZabbixHost, or with -Exclusive into
 /// Restore-PgPointInTime or Restore-PgTable.</para>
-/// <para>WAL contains the numbers of files, not names. The names are from the primary's current catalogue. A relation
-/// that was dropped or rewritten since then has only the number of its file (tablespace, database, filenode), unless
-/// you give -NamesFrom the result of Invoke-PgRestoreDrill -Keep for an earlier time. From PostgreSQL 16 on, the drop
-/// itself usually has the table's name. A dropped table is several files: its own, and those of its indexes and its
+/// <para>WAL contains file numbers, not names. The names are from the primary's current catalogue. A relation that was
+/// dropped or rewritten since then has only the number of its file (tablespace, database, filenode), unless you specify
+/// -NamesFrom the result of Invoke-PgRestoreDrill -Keep for an earlier time. From PostgreSQL 16 on, the drop itself
+/// usually has the table's name. A dropped table consists of several files: its own, and those of its indexes and its
 /// TOAST table. A dropped view, function or column has no file: it shows only with -All, as a change of the catalogue.
 /// Temporary and unlogged tables are not in the WAL.</para>
-/// <para>Warnings tell which part of the time range cannot be seen: WAL gaps, the time before the archive begins, and
+/// <para>Warnings show which part of the time range cannot be seen: WAL gaps, the time before the archive begins, and
 /// WAL that the primary has not archived yet. If a transaction may have begun before the WAL that was read, IsPartial
 /// is true and its counts may be too low. An earlier -After shows all of it.</para>
-/// <para>The command changes no data. It needs the privileges of profile Operate. It fetches and reads several segments
-/// at once, at the lowest priority, and leaves a large host half of its cores. They lie in a folder in /var/tmp of the
-/// node, which it removes at the end, also after Ctrl+C. The progress shows the time that is left.</para>
+/// <para>The command changes no data. It needs the privileges of the Operate profile. It fetches and reads several
+/// segments at once, at the lowest priority, and leaves a large host half of its cores. The segments are stored in a
+/// folder in /var/tmp on the node, which it removes at the end, even after Ctrl+C. The progress shows the remaining
+/// time.</para>
 /// <para>If you type it at the prompt without a pipeline, results appear while it reads. Otherwise it reads all WAL
 /// before it returns anything, because a restore may follow. Give the shortest time range that you can.</para>
 /// </remarks>
@@ -62,7 +63,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// </example>
 /// <example>
 /// <code>(Find-PgRecoveryTarget 2h -User anna -All).Audit</code>
-/// <para>Lists all that this Zabbix user added, updated and deleted in the last two hours.</para>
+/// <para>Lists everything that this Zabbix user added, updated and deleted in the last two hours.</para>
 /// </example>
 /// <seealso cref="TestPgRecoveryTargetCommand"/>
 /// <seealso cref="RestorePgPointInTimeCommand"/>
@@ -93,8 +94,8 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
 
     /// <summary>
     /// Return only transactions that changed one of these tables or indexes: a name with or without its schema, or the
-    /// number of a file. Wildcards are permitted. A table stands for its partitions and chunks too. A dropped table may
-    /// have no name any more.
+    /// number of a file. Wildcards are permitted. A table includes its partitions and chunks. A dropped table may have
+    /// no name any more.
     /// </summary>
     [Parameter, Alias("Relation")]
     [SupportsWildcards, ValidateNotNullOrEmpty]
@@ -126,7 +127,8 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
     public SwitchParameter ExcludeHousekeeping { get; set; }
 
     /// <summary>
-    /// Lets the primary archive its current WAL segment first, so that the commits of the last minutes are found too.
+    /// Makes the primary archive its current WAL segment first, so that the commits of the last few minutes are found
+    /// too.
     /// </summary>
     [Parameter]
     public SwitchParameter ArchiveWal { get; set; }

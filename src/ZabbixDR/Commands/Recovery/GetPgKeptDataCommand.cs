@@ -9,8 +9,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Restore-PgPointInTime renames the data directory that was in use to DATADIRECTORY.before-RUN, and Undo-DrRun
 /// renames the restored one to DATADIRECTORY.undone-RUN. Nothing deletes them automatically, and each takes as much
 /// disk space as the database did.</para>
-/// <para>Restore-ZabbixHistory carries the history from there that a recovery has undone. Use Remove-PgKeptData to
-/// remove them. Needed says why a directory may not be removed yet. This command needs the profile Operate.</para>
+/// <para>Restore-ZabbixHistory copies the history that a recovery has undone from such a directory. Use
+/// Remove-PgKeptData to remove them. Needed says why a directory cannot be removed yet. This command needs the Operate
+/// profile.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-PgKeptData</code>
@@ -18,7 +19,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// </example>
 /// <example>
 /// <code>Get-PgKeptData | Where-Object KeptAt -lt (Get-Date).AddDays(-14) | Remove-PgKeptData</code>
-/// <para>Removes those that are older than two weeks, and asks before each one.</para>
+/// <para>Removes those that are older than two weeks, and prompts before each one.</para>
 /// </example>
 /// <seealso cref="RemovePgKeptDataCommand"/>
 /// <seealso cref="RestoreZabbixHistoryCommand"/>

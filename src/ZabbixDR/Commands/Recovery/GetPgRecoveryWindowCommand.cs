@@ -7,12 +7,12 @@ namespace ZabbixDR.Commands.Recovery;
 
 /// <summary>Gets the time ranges to which the cluster can be restored.</summary>
 /// <remarks>
-/// <para>Use it to see how far back you can recover. A range begins when a backup set was certainly complete, and
-/// continues as long as WAL follows without a gap, along one timeline and its ancestors. A WAL gap ends a range, and
-/// the next one begins with the next set. Sets with page errors do not count.</para>
+/// <para>Use it to see how far back you can recover. A range begins when a backup set is known to have been complete,
+/// and continues as long as WAL follows without a gap, along one timeline and its ancestors. A WAL gap ends a range,
+/// and the next one begins with the next set. Sets with page errors do not count.</para>
 /// <para>A set that is kept beyond the retention has a range of its own, with IsPastRetention. The WAL after it has
 /// expired, so the times between it and the next range cannot be restored.</para>
-/// <para>Branch tells how the timeline relates to the cluster, as its servers report. Recoveries follow the current
+/// <para>Branch shows how the timeline relates to the cluster, as its servers report. Recoveries follow the current
 /// timeline, unless you name another one.</para>
 /// <list type="bullet">
 /// <item>Current: the cluster is on this timeline.</item>
@@ -25,7 +25,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// abort after the target. The command reads it from the WAL and writes no file on the node. If that is not possible,
 /// UpperEdgeIs is Bound, and WhyBound says why.</para>
 /// <para>NextToExpire names the sets that retention removes next, by pgBackRest's configuration. If that cannot be
-/// read, or if the repository keeps backups, the topology's retention counts. The command changes nothing.</para>
+/// read, or if the repository keeps backups beyond the retention, the topology's retention applies. The command changes
+/// nothing.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-PgRecoveryWindow</code>
@@ -36,7 +37,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// Get-PgRecoveryWindow | Where-Object IsCurrent |
 ///     Format-List From, UpperEdge, UpperEdgeIs, Sets, NextToExpire, ExpiresWhen, FromAfterExpiry
 /// </code>
-/// <para>Shows the range that still grows, and which part of it expires next.</para>
+/// <para>Shows the range that is still growing, and which part of it expires next.</para>
 /// </example>
 /// <seealso cref="TestPgRecoveryTargetCommand"/>
 /// <seealso cref="Backups.TestPgBackRestRepositoryCommand"/>

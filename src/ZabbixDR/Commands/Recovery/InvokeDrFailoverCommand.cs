@@ -10,14 +10,14 @@ namespace ZabbixDR.Commands.Recovery;
 /// <remarks>
 /// <para>Use it when a site is lost, whether or not etcd still has its quorum. -WhatIf shows the whole plan with its
 /// commands and what will be lost, and changes nothing.</para>
-/// <para>If etcd still has its quorum, Patroni promotes a synchronous standby by itself. The command waits for it and
-/// commits a transaction there. With -Fenced, it also deletes the leader key of the lost server, so that Patroni does
-/// not wait until the key expires.</para>
-/// <para>If etcd has lost its quorum, nothing fails over by itself. The command makes the etcd member that is left the
-/// only one, as Repair-EtcdQuorum does, and Patroni promotes the server there. The lost site must stay off, or there
-/// would be a split brain with two primaries: switch off its hosts or disconnect them, and confirm this with -Fenced. A
-/// hook of the topology (hooks.fence) can do this for you. The command refuses if a host that should be off still
-/// answers (FencedNodeAnswers).</para>
+/// <para>If etcd still has its quorum, Patroni promotes a synchronous standby automatically. The command waits for it
+/// and commits a transaction there. With -Fenced, it also deletes the leader key of the lost server, so that Patroni
+/// does not wait until the key expires.</para>
+/// <para>If etcd has lost its quorum, nothing fails over automatically. The command makes the surviving etcd member the
+/// only member, as Repair-EtcdQuorum does, and Patroni promotes the server there. The lost site must stay powered off,
+/// or there would be a split brain with two primaries: power off its hosts or disconnect them, and confirm this with
+/// -Fenced. A hook of the topology (hooks.fence) can do this for you. The command refuses if a host that should be off
+/// still answers (FencedNodeAnswers).</para>
 /// <para>A standby that was not synchronous may lack the last commits. The command then says how much would be lost,
 /// and promotes it only with -Force (SurvivorMayLackCommits). A standby with the tag nofailover or a
 /// failover_priority of 0 needs -Force too (SurvivorBarred).</para>
@@ -34,7 +34,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// </example>
 /// <example>
 /// <code>Invoke-DrFailover -To B -Fenced A</code>
-/// <para>Continues at site B. You have made sure that all hosts of site A stay off or disconnected.</para>
+/// <para>Continues at site B. You have made sure that all hosts of site A stay powered off or disconnected.</para>
 /// </example>
 /// <example>
 /// <code>Invoke-DrFailover -To B -Fenced A -Force</code>
@@ -42,7 +42,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// </example>
 /// <example>
 /// <code>Invoke-DrFailover -To B -Fenced A -Confirm:$false -ErrorAction Stop</code>
-/// <para>For a script that has fenced site A itself: does not ask, and ends with an error if the failover fails.</para>
+/// <para>For a script that has fenced site A itself: does not prompt, and ends with an error if the failover
+/// fails.</para>
 /// </example>
 /// <seealso cref="Status.GetDrScenarioCommand"/>
 /// <seealso cref="RepairEtcdQuorumCommand"/>
@@ -55,16 +56,14 @@ namespace ZabbixDR.Commands.Recovery;
 [NeedsCluster]
 public sealed class InvokeDrFailoverCommand : RunCmdlet
 {
-    /// <summary>Site that is left, where the service continues.</summary>
+    /// <summary>Surviving site, where the service continues.</summary>
     [Parameter(Mandatory = true, Position = 0)]
     [TargetName(TargetKind.Site)]
     [ArgumentCompleter(typeof(SiteCompleter))]
     [ValidateNotNullOrEmpty]
     public string To { get; set; } = "";
 
-    /// <summary>
-    /// Lost sites, or nodes by name. You have made sure that they stay off or disconnected.
-    /// </summary>
+    /// <summary>Lost sites, or nodes by name. You have made sure that they stay powered off or disconnected.</summary>
     [Parameter]
     [TargetName(TargetKind.Site)]
     [ArgumentCompleter(typeof(SiteCompleter))]

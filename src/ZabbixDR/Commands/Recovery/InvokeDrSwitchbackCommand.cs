@@ -12,9 +12,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// streaming standby that is not behind (SiteNotSynchronous, StandbyBehind), that WAL is archived (ArchivingFails)
 /// and that no backup runs (LockHeld). -WhatIf shows the plan and changes nothing.</para>
 /// <para>Then it switches Patroni's leader role over to this standby. If the standby is asynchronous, Patroni's
-/// synchronous mode is on for the switchover, and is set back after it. The run waits until the old primary is a
-/// standby again. Until then, do not stop or restart anything at the old primary's site. Last, it makes a Zabbix server
-/// of the site the active one. For this it stops the other server for some seconds.</para>
+/// synchronous mode is on for the switchover, and is reset afterwards. The run waits until the old primary is a standby
+/// again. Until then, do not stop or restart anything at the old primary's site. Last, it makes a Zabbix server of the
+/// site the active one. For this it stops the other server for a few seconds.</para>
 /// <para>If the run is interrupted or fails, the deployment still works. Resume the run with Resume-DrRun. To reverse
 /// it, run the command with the other site.</para>
 /// </remarks>

@@ -11,8 +11,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// </summary>
 /// <remarks>
 /// <para>Use it on a schedule. Without a target, it picks a random backup set and a random time, so that scheduled
-/// drills test all of them in the course of time. A kept set that is past the retention is drilled only if you name it.
-/// That drill ends with the set, and does not count for Test-DrReadiness.</para>
+/// drills test all of them over time. A kept set that is past the retention is drilled only if you name it. That drill
+/// recovers only to the end of the set, and does not count for Test-DrReadiness.</para>
 /// <para>It restores the set with pgBackRest into a directory of its own. It starts PostgreSQL there without a network
 /// and with archiving off, and replays archived WAL to the target. PostgreSQL's log must say that it stopped there.
 /// Then it reads Zabbix's version, hosts, items and newest value. pg_amcheck checks the tables and indexes of all
@@ -20,18 +20,18 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>It runs on the first node that can be reached and has enough disk space: first nodes with role scratch, then
 /// standbys, then the primary. The node needs the size of the database plus 10%, and 5% of the file system must stay
 /// free. If no node fits, the command refuses (DrillPlaceMissing).</para>
-/// <para>Production and real recoveries go first: the drill has a low priority, one process, a small cache and a
+/// <para>Production and real recoveries take precedence: the drill has a low priority, one process, a small cache and a
 /// lock of its own. Extensions start no workers there, and subscriptions do not run.</para>
-/// <para>The drill is one transient systemd unit. It removes its files however it ends: after a failure, Ctrl+C or the
-/// time limit. If the management host fails, the drill continues and cleans up at its end. If its node loses power, the
-/// next drill on that node cleans up. A drill that does not pass returns an object with the details, and an error
+/// <para>The drill is one transient systemd unit. It removes its files no matter how it ends: after a failure, Ctrl+C
+/// or the timeout. If the management host fails, the drill continues and cleans up at its end. If its node loses power,
+/// the next drill on that node cleans up. A drill that does not pass returns an object with the details, and an error
 /// (RestoreDrillFailed).</para>
 /// <para>With -Keep the instance stays, for example to recover a single table. DumpCommand shows how to dump a table
-/// there. EndCommand stops and removes the instance, and so does the time limit.</para>
+/// there. EndCommand stops and removes the instance, and so does the timeout.</para>
 /// </remarks>
 /// <example>
 /// <code>Invoke-PgRestoreDrill -Confirm:$false | Format-List</code>
-/// <para>For a schedule: tests a random set and time, and does not ask.</para>
+/// <para>For a schedule: tests a random set and time, and does not prompt.</para>
 /// </example>
 /// <example>
 /// <code>(Get-PgBackRestBackup -Type Full -Latest | Invoke-PgRestoreDrill -Latest -Processes 4).Phases</code>
@@ -56,20 +56,21 @@ public sealed class InvokePgRestoreDrillCommand : TargetCopyCmdlet
 {
     /// <summary>
     /// Window from Get-PgRecoveryWindow, to recover to its end; or restore point from New-PgRestorePoint. A piped
-    /// backup set is only the start: without a target, the drill picks a time after it. A transaction needs -Exclusive.
+    /// backup set is only the starting point: without a target, the drill picks a time after it. A transaction needs
+    /// -Exclusive.
     /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = "Object", ValueFromPipeline = true)]
     [Deserialized(typeof(PgRecoveryWindow), typeof(PgRestorePoint), typeof(PgWalTransaction))]
     public override PSObject? InputObject { get; set; }
 
     /// <summary>
-    /// Checks to leave out. Each one reads the whole database and takes the longer, the larger that is.
+    /// Checks to leave out. Each one reads the whole database and takes longer for a larger database.
     /// </summary>
     [Parameter]
     [ValidateSet(nameof(PgDrillSubject.Amcheck), nameof(PgDrillSubject.Checksums))]
     public PgDrillSubject[] Skip { get; set; } = [];
 
-    /// <summary>Leaves the instance running, until -Timeout is over.</summary>
+    /// <summary>Leaves the instance running, until -Timeout expires.</summary>
     [Parameter]
     public SwitchParameter Keep { get; set; }
 

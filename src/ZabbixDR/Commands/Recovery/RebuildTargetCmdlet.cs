@@ -9,7 +9,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// <summary>A cmdlet that takes the state to which a whole deployment is rebuilt.</summary>
 public abstract class RebuildTargetCmdlet : RunCmdlet
 {
-    /// <summary>Timeline to follow, if the archive has several ends. Get-PgRecoveryWindow lists them.</summary>
+    /// <summary>
+    /// Timeline to follow, if the archive ends in several timelines. Get-PgRecoveryWindow lists them.
+    /// </summary>
     [Parameter]
     [Alias("Ta", "Tar", "Targ", "Targe", "Target", "TargetT", "TargetTi", "TargetTim")]
     [ValidateRange(1, int.MaxValue)]
@@ -35,8 +37,8 @@ public abstract class RebuildTargetCmdlet : RunCmdlet
     public string? TimeZone { get; set; }
 
     /// <summary>
-    /// Recovers only to the end of the backup set, as a kept set that is past the retention needs it. With -BackupSet,
-    /// the configuration archive and the etcd snapshot are the last ones before that set began.
+    /// Recovers only to the end of the backup set, which is required for a kept set that is past its retention. With
+    /// -BackupSet, the configuration archive and the etcd snapshot are the last ones before that set began.
     /// </summary>
     [Parameter]
     public SwitchParameter Immediate { get; set; }

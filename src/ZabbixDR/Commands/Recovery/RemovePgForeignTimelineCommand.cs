@@ -8,13 +8,14 @@ namespace ZabbixDR.Commands.Recovery;
 /// Removes the divergent timelines that a split brain, or a copy of the database, left in the archive.
 /// </summary>
 /// <remarks>
-/// <para>After a split brain, the repository has a timeline that is newer than that of the right primary.
-/// Test-DrReadiness reports it (recovery.timeline). The right primary keeps running, but its standby does not start
+/// <para>After a split brain, the repository has a timeline that is newer than that of the correct primary.
+/// Test-DrReadiness reports it (recovery.timeline). The correct primary keeps running, but its standby does not start
 /// again, and neither does the primary after its next restart: "requested timeline is not a child of this server's
 /// history". Run this command before any restart. If the primary does not start any more, this command fixes that
 /// too.</para>
 /// <para>The command removes a timeline only if there is evidence that it is divergent: a primary on an older timeline,
-/// or a server whose WAL contradicts it. It refuses the archive of another database, as after a major upgrade.</para>
+/// or a server whose WAL contradicts it. It refuses the archive of another database, for example after a major
+/// upgrade.</para>
 /// <para>First make sure that nothing archives this timeline any more: stop the wrong server, or turn archiving off in
 /// the copy (archive_mode=off).</para>
 /// <para>The command first copies the WAL of the timeline to a database node, as DATADIRECTORY.foreign-RUN. Then it

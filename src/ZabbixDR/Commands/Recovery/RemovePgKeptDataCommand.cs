@@ -9,13 +9,13 @@ namespace ZabbixDR.Commands.Recovery;
 
 /// <summary>Removes PostgreSQL data directories that recoveries retained beside those in use.</summary>
 /// <remarks>
-/// It removes only what Get-PgKeptData lists. It refuses a directory in which a process works (KeptDataInUse), and one
+/// It removes only what Get-PgKeptData lists. It refuses a directory that a process is using (KeptDataInUse), and one
 /// that Undo-DrRun still needs, because its run has not ended and can still be undone (KeptDataNeeded). While a run
 /// holds the deployment's lock, it removes nothing (RunHoldsNode).
 /// </remarks>
 /// <example>
 /// <code>Get-PgKeptData | Remove-PgKeptData</code>
-/// <para>Removes all of them, and asks before each one.</para>
+/// <para>Removes all of them, and prompts before each one.</para>
 /// </example>
 /// <example>
 /// <code>Get-PgKeptData pg-siteA | Where-Object Run -eq 20261122T031500Z-1f3a | Remove-PgKeptData</code>

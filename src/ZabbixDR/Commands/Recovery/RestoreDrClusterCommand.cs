@@ -6,15 +6,15 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 
-/// <summary>Rebuilds the whole deployment on new hosts, when nothing but backups is left.</summary>
+/// <summary>Rebuilds the whole deployment on new hosts, when only the backups are left.</summary>
 /// <remarks>
 /// <para>Use it when all nodes are lost. You need the backup repository, one archive of Backup-DrConfiguration, the
 /// topology file and its secrets. Give the new hosts the names of the old ones, install the same
 /// packages, mount the repository, and let the management host log in: known_hosts needs the new host keys.</para>
-/// <para>It works in two runs, and asks before each one. The first restores the configuration files, which pgBackRest
-/// needs to read the repository. The second restores everything else. With -RepositoryTime, one more run between them
-/// brings the deleted objects back. -WhatIf shows only the next run, and changes nothing. how-it-works.md explains the
-/// steps (see about_ZabbixDR_Recovery).</para>
+/// <para>It works in two runs, and prompts before each one. The first restores the configuration files, which
+/// pgBackRest needs to read the repository. The second restores everything else. With -RepositoryTime, one more run
+/// between them brings the deleted objects back. -WhatIf shows only the next run, and changes nothing. how-it-works.md
+/// explains the steps (see about_ZabbixDR_Recovery).</para>
 /// <para>What was committed after the last archived WAL segment is lost. The command refuses if a part of the
 /// deployment still works (DeploymentNotLost), if packages are missing (HostsNotPrepared), or if the WAL archive has
 /// several timelines that could be the right one (RecoveryPathAmbiguous).</para>
@@ -26,7 +26,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// server is restarted.</para>
 /// <para>If a host has a new address, change it in the topology file first. The command replaces the old one in the
 /// settings of the services, and -WhatIf shows each line. It refuses if a certificate or a network in pg_hba does not
-/// fit the new address (NewAddressNotAccepted), or if the old host still answers (OldHostAnswers).</para>
+/// match the new address (NewAddressNotAccepted), or if the old host still answers (OldHostAnswers).</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-DrCluster -WhatIf</code>
@@ -78,8 +78,9 @@ public sealed class RestoreDrClusterCommand : RebuildTargetCmdlet
     public string? ArchivePath { get; set; }
 
     /// <summary>
-    /// For a bucket with versioning: a time before its objects were deleted or overwritten, with its offset. A run
-    /// between the other two brings back what the bucket had then. It removes no version that has data.
+    /// For a bucket with versioning: a time before its objects were deleted or overwritten, with its offset. An
+    /// additional run between the other two restores what the bucket contained at that time. It removes no version that
+    /// has data.
     /// </summary>
     [Parameter, Moment, ValidateNotNullOrEmpty]
     public string? RepositoryTime { get; set; }
@@ -89,8 +90,8 @@ public sealed class RestoreDrClusterCommand : RebuildTargetCmdlet
     public SwitchParameter StopAtWalGap { get; set; }
 
     /// <summary>
-    /// For hosts at new addresses: copies each rule of pg_hba that admitted an old address by its network, for the new
-    /// address alone. Without it, the command names these rules and changes nothing.
+    /// For hosts at new addresses: for each pg_hba rule that allowed an old address through its network, adds a copy
+    /// for only the new address. Without it, the command names these rules and changes nothing.
     /// </summary>
     [Parameter]
     public SwitchParameter AdmitNewAddress { get; set; }

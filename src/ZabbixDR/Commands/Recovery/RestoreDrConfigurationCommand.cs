@@ -11,19 +11,20 @@ namespace ZabbixDR.Commands.Recovery;
 /// <summary>Restores configuration files of nodes from an archive of Backup-DrConfiguration.</summary>
 /// <remarks>
 /// <para>It restores what differs from the archive, on the same host or on a rebuilt one: content, owner, group, mode,
-/// times, links, ACLs and user attributes. -WhatIf and the choice Details show the changed lines, secrets masked. Files
-/// that the archive does not have stay. Nothing is deleted. /etc/fstab is left to you: a rebuilt host has other
-/// disks.</para>
+/// times, links, ACLs and user attributes. -WhatIf and the Details choice at the prompt show the changed lines, with
+/// secrets masked. Files that the archive does not have stay. Nothing is deleted. You must handle /etc/fstab yourself,
+/// because a rebuilt host has different disks.</para>
 /// <para>Before it changes anything, it checks these points and refuses if one of them fails:</para>
 /// <list type="bullet">
-/// <item>The archive is complete and as Backup-DrConfiguration wrote it (ConfigurationArchiveDamaged).</item>
+/// <item>The archive is complete and unchanged since Backup-DrConfiguration wrote it
+/// (ConfigurationArchiveDamaged).</item>
 /// <item>The paths are among those that Backup-DrConfiguration covers on the node (ConfigurationPathNotCovered).</item>
 /// <item>The users and groups that own the files exist (ConfigurationOwnersMissing). On a new host, install the
 /// packages first.</item>
 /// </list>
-/// <para>Then it writes all files beside their places, on all nodes, and swaps them by renaming. The old files are kept
-/// beside them, in hidden folders whose names begin with .zabbixdr-RUN, and Undo-DrRun puts them back. Where SELinux is
-/// on, the files get their labels. If units have changed, systemd reads them again.</para>
+/// <para>Then it writes all files next to their destinations, on all nodes, and swaps them by renaming. The old files
+/// are kept beside them, in hidden folders whose names begin with .zabbixdr-RUN, and Undo-DrRun puts them back. Where
+/// SELinux is on, the files get their labels. If units have changed, systemd reloads them.</para>
 /// <para>The result's ToDo names the running services that use the files and must be restarted. With -RestartService,
 /// the run restarts them, one after the other: a member of etcd only while the others are a healthy majority, and
 /// Patroni only on replicas. A stopped service is never started: on a rebuilt host, its data must be there first. ToDo
@@ -46,7 +47,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// </example>
 /// <example>
 /// <code>Get-DrConfigurationBackup | Select-Object -First 1 | Restore-DrConfiguration -Node zbx-siteB</code>
-/// <para>Restores them from the newest archive of all places. Use it if the management host is new and only the nodes
+/// <para>Restores them from the newest archive in any location. Use it if the management host is new and only the nodes
 /// have copies.</para>
 /// </example>
 /// <example>

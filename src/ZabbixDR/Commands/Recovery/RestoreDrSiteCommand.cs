@@ -7,34 +7,35 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 
-/// <summary>Rebuilds a lost site, or single nodes, on new hosts while the others serve.</summary>
+/// <summary>Rebuilds a lost site, or individual nodes, on new hosts while the others stay in service.</summary>
 /// <remarks>
 /// <para>Use it when hosts are permanently lost. Give the new hosts the names of the old ones, install
 /// the same packages, and let the management host log in: known_hosts needs the new host keys. Configure nothing.
 /// -WhatIf shows the whole plan with its commands and changes nothing.</para>
 /// <para>Before it changes anything, it checks these points and refuses if one of them fails:</para>
 /// <list type="bullet">
-/// <item>Programs, PostgreSQL's extensions, users and groups are there (HostsNotPrepared, ConfigurationOwnersMissing).
-/// The error names what the old hosts had. A warning names other packages and enabled units that they had.</item>
+/// <item>Programs, PostgreSQL's extensions, users and groups are present (HostsNotPrepared,
+/// ConfigurationOwnersMissing). The error names what the old hosts had. A warning names other packages and enabled
+/// units that they had.</item>
 /// <item>etcd has a quorum (EtcdHasNoHealthyMember), and PostgreSQL has a primary (NoPrimary). If not, first fail over
 /// to the surviving site with Invoke-DrFailover.</item>
 /// <item>Each host is the machine that the topology names (OtherMachine).</item>
 /// </list>
 /// <para>A service that works is left alone, so you can run the command again. At the end, PostgreSQL has a synchronous
-/// standby again if it had one, and all services start with their hosts. how-it-works.md explains the steps (see
+/// standby again if it had one, and all services start at boot. how-it-works.md explains the steps (see
 /// about_ZabbixDR_Recovery).</para>
 /// <para>It also restores and starts a load balancer, a web server or a proxy that the archive has, and that is lost or
 /// stopped. If the roles of that host work, it restores only the files of that service.</para>
 /// <para>For a single PostgreSQL server, -Node rebuilds any host but that of the database, which needs
 /// Restore-DrCluster.</para>
-/// <para>Data and files that are found on the hosts are kept beside the new ones. /etc/fstab is left to you: if it
-/// mounts the backup repository, mount it first. At the end, a warning names each check of Test-DrReadiness that
+/// <para>Data and files that are found on the hosts are kept beside the new ones. You must handle /etc/fstab yourself:
+/// if it mounts the backup repository, mount it first. At the end, a warning names each check of Test-DrReadiness that
 /// fails.</para>
 /// <para>The run has a journal, and it holds the deployment's lock. If it is interrupted or fails, resume it with
-/// Resume-DrRun. It has no undo: the old hosts are gone.</para>
+/// Resume-DrRun. It cannot be rolled back: the old hosts are gone.</para>
 /// <para>If a host has a new address, change it in the topology file first. The command replaces the old one in the
 /// settings of the services, and -WhatIf shows each line. It refuses if a certificate or a network in pg_hba does not
-/// fit the new address (NewAddressNotAccepted), or if the old host still answers (OldHostAnswers).</para>
+/// match the new address (NewAddressNotAccepted), or if the old host still answers (OldHostAnswers).</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-DrSite A -WhatIf</code>
@@ -91,8 +92,8 @@ public sealed class RestoreDrSiteCommand : RunCmdlet
     public string? ArchivePath { get; set; }
 
     /// <summary>
-    /// For hosts at new addresses: copies each rule of pg_hba that admitted an old address by its network, for the new
-    /// address alone. Without it, the command names these rules and changes nothing.
+    /// For hosts at new addresses: for each pg_hba rule that allowed an old address through its network, adds a copy
+    /// for only the new address. Without it, the command names these rules and changes nothing.
     /// </summary>
     [Parameter]
     public SwitchParameter AdmitNewAddress { get; set; }

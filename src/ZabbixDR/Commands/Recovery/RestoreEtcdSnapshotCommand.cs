@@ -15,7 +15,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// plan with its commands and changes nothing.</para>
 /// <para>Before it changes anything, it checks these points and refuses if one of them fails:</para>
 /// <list type="bullet">
-/// <item>The snapshot is undamaged (SnapshotNotRestorable), is of this deployment (SnapshotOfAnotherCluster), and
+/// <item>The snapshot is undamaged (SnapshotNotRestorable), belongs to this deployment (SnapshotOfAnotherCluster), and
 /// contains the user with which the topology logs in (SnapshotWithoutUser). To find its deployment, the command
 /// compares Patroni's key initialize with PostgreSQL's system identifier.</item>
 /// <item>Patroni can log in with the users of the snapshot (SnapshotWithoutPatroniUser, SnapshotPasswordDiffers).
@@ -37,7 +37,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// it holds the deployment's lock. If it is interrupted or fails, resume it with Resume-DrRun or roll it back with
 /// Undo-DrRun. Get-DrRun shows its state.</para>
 /// <para>What Patroni keeps in etcd (its dynamic configuration and the failover history) is then as old as the
-/// snapshot; see Get-PatroniCluster. If the tools on all members can do it, new revisions begin 1,000,000,000 above
+/// snapshot; see Get-PatroniCluster. If the tools on all members support it, new revisions begin 1,000,000,000 above
 /// those of the snapshot, so that none is used twice.</para>
 /// <para>A database file that was copied from a data directory has no checksum. -Force restores it if its pages are
 /// undamaged. A separate WAL directory (wal-dir) is replaced and kept like the data. Since etcd 3.6, the members need
@@ -48,11 +48,12 @@ namespace ZabbixDR.Commands.Recovery;
 /// for them in the snapshot.</para>
 /// <para>With -Fresh, users, roles and passwords come from the snapshot in -Path, or from the newest one on the
 /// management host. Authentication is on from the start. Patroni's own user gets the password of Patroni's
-/// configuration. If etcd still answers and accepts Patroni's login, the snapshot must have its current
-/// users (SnapshotUsersOld): run Save-EtcdSnapshot | Restore-EtcdSnapshot -Fresh. Patroni's dynamic configuration stays
-/// as it was: from etcd, else from patroni.dynamic.json of the future leader, else from the snapshot.</para>
+/// configuration. If etcd still answers and accepts Patroni's login, the snapshot must have its current users
+/// (SnapshotUsersOld): run Save-EtcdSnapshot | Restore-EtcdSnapshot -Fresh. Patroni's dynamic configuration stays as it
+/// was: it is taken from etcd, or failing that from patroni.dynamic.json of the future leader, or failing that from the
+/// snapshot.</para>
 /// <para>Without any snapshot, -Fresh -Force creates root, with the password in the topology, and the user in Patroni's
-/// own configuration. Create other users again yourself.</para>
+/// own configuration. Re-create other users yourself.</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-EtcdSnapshot /var/lib/etcd/backup/etcd-snapshot-20261122T031500Z-etcd-2.db -WhatIf</code>
@@ -111,7 +112,7 @@ public sealed class RestoreEtcdSnapshotCommand : RunCmdlet
     public string? Node { get; set; }
 
     /// <summary>
-    /// Creates a new, empty cluster with the users of the snapshot. Only for an etcd that serves Patroni alone.
+    /// Creates a new, empty cluster with the users of the snapshot. Only for an etcd that only Patroni uses.
     /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = "Fresh")]
     public SwitchParameter Fresh { get; set; }

@@ -9,19 +9,19 @@ namespace ZabbixDR.Commands.Recovery;
 /// <summary>Restores PostgreSQL to a point in time, and puts the recovered data into service.</summary>
 /// <remarks>
 /// <para>Use it to undo committed changes: a dropped table, a mass delete, a broken upgrade. -WhatIf shows the whole
-/// plan with its commands and changes nothing. Its line Loses says what will be lost.</para>
+/// plan with its commands and changes nothing. The Loses line says what will be lost.</para>
 /// <para>Before it stops anything, it checks these points and refuses if one of them fails:</para>
 /// <list type="bullet">
 /// <item>The target can be reached (RecoveryTargetUnreachable): a backup set was complete by then, and the archive has
 /// all WAL from there to a commit after the target. If there is a WAL gap, the error names the first missing
 /// segment.</item>
-/// <item>The backup set is of this cluster (OtherDatabase).</item>
-/// <item>There is enough disk space for it beside the data in use (DataRoomMissing), and 5% of the file system stay
+/// <item>The backup set belongs to this cluster (OtherDatabase).</item>
+/// <item>There is enough disk space for it beside the data in use (DataRoomMissing), and 5% of the file system stays
 /// free. If the copy needs more while it recovers, it is removed, and the service keeps running (CopyTooLarge).</item>
 /// <item>It is clear which server accepts writes (PrimaryUnknown, SeveralServersWrite), Patroni is not paused
 /// (ClusterPaused), etcd works (EtcdHasNoHealthyMember), and every node can be reached. If a site is lost, confirm with
-/// -Fenced that it stays off: the recovery then continues without it (ServerNotFenced).</item>
-/// <item>The data directory can be renamed: it is no mount point, has no tablespaces, and contains pg_wal
+/// -Fenced that it stays powered off: the recovery then continues without it (ServerNotFenced).</item>
+/// <item>The data directory can be renamed: it is not a mount point, has no tablespaces, and contains pg_wal
 /// (DataDirectoryUnfit). Otherwise use -InPlace.</item>
 /// </list>
 /// <para>The recovery follows the timeline that the cluster is on, as its servers report. It follows another one, such
@@ -29,30 +29,30 @@ namespace ZabbixDR.Commands.Recovery;
 /// recovery has undone the data of the target time, there are two possible results, and -TargetTimeline must say which
 /// one you want (RecoveryPathAmbiguous). Sets with page errors are skipped, unless -BackupSet names one.</para>
 /// <para>The backup is recovered beside the data in use, while production keeps running. Only the cutover is an outage:
-/// some seconds, however large the database is. how-it-works.md explains the steps (see
+/// a few seconds, however large the database is. how-it-works.md explains the steps (see
 /// about_ZabbixDR_Recovery).</para>
 /// <para>Before the cutover you are asked whether to continue. You see the changes in Zabbix that are undone, which
-/// hosts, templates and tables come back and which get lost, and the alerts and retention jobs that will act. The
-/// choice Details has a command to inspect the data. After a no, the copy is removed. If a recovered table, host or
-/// template is deleted again before the run ends, for example by a retention job, the command returns its result and
-/// the error RecoveredDataMissing.</para>
+/// hosts, templates and tables come back and which are lost, and the alerts and retention jobs that will run. The
+/// Details choice shows a command to inspect the data. If you answer No, the copy is removed. If a recovered table,
+/// host or template is deleted again before the run ends, for example by a retention job, the command returns its
+/// result and the error RecoveredDataMissing.</para>
 /// <para>With -Confirm:$false, you are not asked, and get the same information as warnings. The result always has it,
-/// as Findings. If the recovered schema is of another Zabbix version than the installed servers, such a run rolls
-/// itself back (ZabbixSchemaDiffers), unless you give -LeaveZabbixStopped.</para>
+/// as Findings. If the recovered schema belongs to a different Zabbix version than the installed servers, such a run
+/// rolls itself back (ZabbixSchemaDiffers), unless you specify -LeaveZabbixStopped.</para>
 /// <para>With -StopFirst or -InPlace, with -Latest on the current timeline, or if no server accepts writes, the service
 /// is stopped before the restore, and you are not asked a second time. The outage then lasts for the whole recovery.
-/// The plan tells what stops when. Zabbix proxies keep their values during an outage, for one hour by default
-/// (ProxyOfflineBuffer). The database roles keep their current passwords, because Zabbix and Patroni log in with
-/// them.</para>
+/// The plan shows what is stopped, and when. Zabbix proxies buffer their values during an outage, for one hour by
+/// default (ProxyOfflineBuffer). The database roles keep their current passwords, because Zabbix and Patroni log in
+/// with them.</para>
 /// <para>The old data stays on the recovered node as DATADIRECTORY.before-RUN. Get-PgKeptData lists it, and
 /// Remove-PgKeptData removes it. Until the run begins to start Patroni on the recovered data, you can roll back with
 /// Undo-DrRun. The run has a journal on the management host and on the nodes, and holds the deployment's lock.
 /// Scheduled backups do not run meanwhile. If it is interrupted or fails, resume it with Resume-DrRun.</para>
 /// <para>A single server keeps its current settings. With -Latest, the WAL that it has not archived is saved first, and
-/// replayed too. If it has a standby, the command refuses (StandbyAttached) unless you give -AcceptStandbyRebuild. With
-/// -InPlace, it cannot be rolled back once the restore has begun.</para>
+/// replayed too. If it has a standby, the command refuses (StandbyAttached) unless you specify -AcceptStandbyRebuild.
+/// With -InPlace, it cannot be rolled back once the restore has begun.</para>
 /// <para>To find a transaction or a restore point, the command reads all archived WAL, from the end backwards. This can
-/// take long.</para>
+/// take a long time.</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-PgPointInTime -TargetTime '2026-03-14 02:40:00+00' -WhatIf</code>
@@ -60,7 +60,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// </example>
 /// <example>
 /// <code>Restore-PgPointInTime -TargetTime '2026-03-14 03:40' -TimeZone Europe/Berlin</code>
-/// <para>Restores it to the time that a clock in Berlin showed.</para>
+/// <para>Restores it to a time given in Berlin local time.</para>
 /// </example>
 /// <example>
 /// <code>Restore-PgPointInTime -TargetXid 48112 -Exclusive</code>
@@ -129,8 +129,8 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     public string? Node { get; set; }
 
     /// <summary>
-    /// Sites or nodes that do not answer. You have made sure that they stay off or disconnected. The recovery leaves
-    /// them out.
+    /// Sites or nodes that do not answer. You have made sure that they stay powered off or disconnected. The recovery
+    /// leaves them out.
     /// </summary>
     [Parameter]
     [TargetName(TargetKind.Site)]
@@ -147,8 +147,8 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     public SwitchParameter StopFirst { get; set; }
 
     /// <summary>
-    /// Ends at a missing or damaged WAL segment before the target, and loses the rest. The WAL is read first, so that
-    /// the question names the loss.
+    /// Stops at a missing or damaged WAL segment before the target, and loses the rest. The WAL is read first, so that
+    /// the confirmation prompt shows what is lost.
     /// </summary>
     [Parameter(ParameterSetName = "Time")]
     [Parameter(ParameterSetName = "Lsn")]
@@ -164,8 +164,8 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     public SwitchParameter InPlace { get; set; }
 
     /// <summary>
-    /// Sends none of the escalations, unsent alerts and remote commands in the recovered data, and reads no SNMP trap
-    /// again. Its open problems stay open, without further messages. New problems alert as usual.
+    /// Sends none of the escalations, unsent alerts and remote commands in the recovered data, and does not re-read
+    /// SNMP traps. Its open problems stay open, without further messages. New problems alert as usual.
     /// </summary>
     [Parameter]
     public SwitchParameter HoldAlerts { get; set; }
@@ -185,21 +185,21 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     public SwitchParameter LeaveZabbixStopped { get; set; }
 
     /// <summary>
-    /// Carries Zabbix's history and trends from the old data into the recovered database, as Restore-ZabbixHistory
-    /// does. This is the last step, and Zabbix runs meanwhile. Its active server is restarted once more. Not with
+    /// Copies Zabbix's history and trends from the old data into the recovered database, as Restore-ZabbixHistory does.
+    /// This is the last step, and Zabbix runs meanwhile. Its active server is restarted once more. Cannot be used with
     /// -InPlace.
     /// </summary>
     [Parameter]
     public SwitchParameter KeepHistory { get; set; }
 
-    /// <summary>Items that -KeepHistory leaves out, as /HOST/KEY. An asterisk stands for any text.</summary>
+    /// <summary>Items that -KeepHistory leaves out, as /HOST/KEY. An asterisk matches any text.</summary>
     [Parameter]
     [ValidateNotNullOrEmpty]
     [Form(TextForm.ZabbixItem)]
     public string[] ExcludeItem { get; set; } = [];
 
     /// <summary>
-    /// Recovers a single server although it has a standby, which you then rebuild by hand. If commits wait for that
+    /// Recovers a single server even though it has a standby, which you then rebuild by hand. If commits wait for that
     /// standby, the recovery turns this off. A cluster does not need this switch: its replicas are rebuilt.
     /// </summary>
     [Parameter]

@@ -11,12 +11,12 @@ namespace ZabbixDR.Commands.Recovery;
 /// keeps working. If several tables belong together, Restore-PgPointInTime brings back all of them, but undoes
 /// everything after the target.</para>
 /// <para>It restores a backup set to a temporary instance, without other large tables, and recovers it to the target.
-/// Then it copies the table into the running database in one transaction. The table is there completely, or nothing has
-/// changed. At the end, the copy is removed, also after a failure or Ctrl+C.</para>
+/// Then it copies the table into the running database in one transaction. Either the whole table is restored, or
+/// nothing changes. At the end, the copy is removed, even after a failure or Ctrl+C.</para>
 /// <para>The table comes back with its owner, grants, indexes, triggers, partitions, sequences and foreign keys. The
 /// foreign keys of other tables to it come back too. If rows do not match any more, a warning names the foreign key. It
-/// then holds for new rows only. Views that were dropped with the table, and its place in publications, do not come
-/// back.</para>
+/// is then enforced for new rows only. Views that were dropped with the table, and its membership in publications, do
+/// not come back.</para>
 /// <para>If the database still has a table of this name, the command refuses (TableExists). Restore the table under
 /// another name with -NewName, and copy the missing rows from there yourself. Such a copy has neither triggers nor
 /// foreign keys.</para>
@@ -29,7 +29,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>It refuses tables that it cannot restore completely, such as unlogged tables (TableUnfit). It also refuses
 /// tables whose constraints, generated columns or indexes use functions that no superuser owns, or that are not
 /// immutable: the restore would run them as a superuser (TableRunsFunctions). If the database still has the table, it
-/// is checked before the copy is made, also with -WhatIf. If it fails this check, -Latest is refused at once. With an
+/// is checked before the copy is made, even with -WhatIf. If it fails this check, -Latest is refused at once. With an
 /// earlier target you get only a warning, because the table may have been different at that time. A dropped table can
 /// be checked only in the copy.</para>
 /// </remarks>

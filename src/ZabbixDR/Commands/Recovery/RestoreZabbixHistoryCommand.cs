@@ -8,31 +8,31 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 
-/// <summary>Carries history and trends from the data that a recovery kept into the database in use.</summary>
+/// <summary>Copies history and trends from the data that a recovery kept into the database in use.</summary>
 /// <remarks>
 /// <para>A point-in-time recovery also undoes the values that Zabbix stored after the target. They are still in the
-/// kept data, DATADIRECTORY.before-RUN. This command opens that read-only, and adds the values that are missing.
-/// Restore-PgPointInTime -KeepHistory does the same as its last step. Events, problems and alerts are not
-/// carried.</para>
+/// kept data, DATADIRECTORY.before-RUN. This command opens that directory read-only, and adds the values that are
+/// missing. Restore-PgPointInTime -KeepHistory does the same as its last step. Events, problems and alerts are not
+/// copied.</para>
 /// <para>Items are paired by host, key and type of information, never by their id. Unpaired in the result lists the
-/// items whose values stay behind. If you create or rename such an item, run the command again.</para>
+/// items whose values were not copied. If you create or rename such an item, run the command again.</para>
 /// <para>Zabbix and PostgreSQL keep running. You can interrupt the command and repeat it: no value is written twice.
-/// Native partitions that were made after the target are created again.</para>
-/// <para>If the missing values do not fit on the disks of the primary or of a standby, the command refuses with the
-/// figures (DiskSpaceMissing). It also stops while it writes, if disk space gets short or the archiver does not keep up
+/// Native partitions that were created after the target are re-created.</para>
+/// <para>If the missing values do not fit on the disks of the primary or of a standby, the command refuses and reports
+/// the sizes (DiskSpaceMissing). It also stops while it writes, if disk space runs low or the archiver does not keep up
 /// (ArchiverTooSlow).</para>
 /// <para>If anything was written, the active Zabbix server is restarted at the end, and a standby may take over.
-/// Otherwise its triggers would not see the values. The trends are completed from the history at that moment.</para>
+/// Otherwise its triggers would not see the values. The trends are filled in from the history at that point.</para>
 /// <para>The kept data must be on the primary's node (KeptDataNotOnPrimary), and the recovery that kept it must have
 /// ended.</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-ZabbixHistory</code>
-/// <para>Carries the values from the kept data. If several recoveries have kept some, the error lists them.</para>
+/// <para>Copies the values from the kept data. If several recoveries have kept data, the error lists them.</para>
 /// </example>
 /// <example>
 /// <code>Get-PgKeptData | Restore-ZabbixHistory</code>
-/// <para>Carries the values from all kept data, and asks before each directory.</para>
+/// <para>Copies the values from all kept data, and prompts before each directory.</para>
 /// </example>
 /// <example>
 /// <code>Get-PgKeptData | Restore-ZabbixHistory -ExcludeItem '/*/net.if.in[*]', '/db01/*'</code>
@@ -60,15 +60,15 @@ public sealed class RestoreZabbixHistoryCommand : DeploymentCmdlet
     [Deserialized(typeof(PgKeptData))]
     public PgKeptData? InputObject { get; set; }
 
-    /// <summary>Result of Restore-PgPointInTime. It stands for the data that this recovery kept.</summary>
+    /// <summary>Result of Restore-PgPointInTime. It identifies the data that this recovery kept.</summary>
     [Parameter(ValueFromPipeline = true)]
     [ValidateNotNull]
     [Deserialized(typeof(PgPointInTimeRestore))]
     public PgPointInTimeRestore? Recovery { get; set; }
 
     /// <summary>
-    /// Items to leave out, as /HOST/KEY. An asterisk stands for any text. If a pattern matches no item of the kept
-    /// data, nothing is written.
+    /// Items to leave out, as /HOST/KEY. An asterisk matches any text. If a pattern matches no item of the kept data,
+    /// nothing is written.
     /// </summary>
     [Parameter]
     [ValidateNotNullOrEmpty]

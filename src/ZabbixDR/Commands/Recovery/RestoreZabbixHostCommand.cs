@@ -12,17 +12,17 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Use it if somebody deleted a host or template by mistake, or unlinked a template, with or without "clear".
 /// Only the hosts that you name come back, with the hosts that they discovered. A trigger or dependency that also needs
 /// another deleted host comes back with that one.</para>
-/// <para>Zabbix's audit log tells which transaction deleted them. The command restores a backup set to a temporary
+/// <para>Zabbix's audit log shows which transaction deleted them. The command restores a backup set to a temporary
 /// instance, without history, and recovers it to just before this transaction. There it finds exactly the rows that
 /// were deleted: the host, its items, triggers, graphs, map elements, dashboard fields and others. It puts them back
 /// with their old ids. The hosts of several deletions come back in one transaction, with one result for each.</para>
-/// <para>The deletion must be in the archived WAL, also for -WhatIf and -Preview. If it is too recent, wait for
+/// <para>The deletion must be in the archived WAL, even for -WhatIf and -Preview. If it is too recent, wait for
 /// archive_timeout, or first run Find-PgRecoveryTarget with -ArchiveWal.</para>
-/// <para>Values follow when the hosts are back. If Zabbix may have deleted some, they come from a second copy. Values
-/// whose partition or chunk was dropped since are left out. At the end, the copies are removed.</para>
-/// <para>If the missing values do not fit on the disks of the primary or of a standby, the command refuses them with
-/// the figures. It also stops while it writes, if disk space gets short or the archiver does not keep up. The result
-/// counts the values that were committed, and a repeat adds the rest.</para>
+/// <para>Values are restored after the hosts. If Zabbix may have deleted some of them, they come from a second copy.
+/// Values whose partition or chunk was dropped since are left out. At the end, the copies are removed.</para>
+/// <para>If the missing values do not fit on the disks of the primary or of a standby, the command refuses to restore
+/// them and reports the sizes. It also stops while it writes, if disk space runs low or the archiver does not keep up.
+/// The result counts the values that were committed, and running the command again adds the rest.</para>
 /// <para>The audit log does not say when a template was unlinked. If you name a template that exists, the command
 /// takes the last unlinking of the past 24 hours that changed or deleted items with the names of the template's items.
 /// Zabbix 6.0 does not log these, so there it is the last unlinking of any template. To undo an earlier unlinking, pipe
@@ -32,17 +32,17 @@ namespace ZabbixDR.Commands.Recovery;
 /// What belonged to something that was deleted since, such as a dashboard or a maintenance, is left out. Items that
 /// their template no longer has belong to the host itself. A warning names each of these. What was added to a template
 /// since is not added to the host: link the template again.</para>
-/// <para>The active Zabbix server is told to read its configuration, and resumes monitoring the host at once. Zabbix
+/// <para>The active Zabbix server is told to reload its configuration, and resumes monitoring the host at once. Zabbix
 /// removes the open problems of a host when it is deleted. If their cause still exists, they are raised again. While
 /// Zabbix's housekeeper deletes values, the command waits.</para>
-/// <para>Nothing is changed if the host's name or the key of an item is taken, if something that it needs, such as its
-/// proxy, was deleted too, or if Zabbix has another major version now. The error names it. A new proxy with the same
-/// name takes the place of the old one. The item keys, the proxy and the version can be checked only in the restored
-/// copy, so -WhatIf does not find these errors.</para>
+/// <para>Nothing is changed if the host's name or the key of an item is already in use, if something that it needs,
+/// such as its proxy, was deleted too, or if Zabbix has a different major version now. The error names it. A new proxy
+/// with the same name takes the place of the old one. The item keys, the proxy and the version can be checked only in
+/// the restored copy, so -WhatIf does not find these errors.</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-ZabbixHost db01</code>
-/// <para>Brings a host back by its technical name, and none that was deleted with it.</para>
+/// <para>Brings a host back by its technical name, but not the other hosts that were deleted with it.</para>
 /// </example>
 /// <example>
 /// <code>Restore-ZabbixHost web* -WhatIf</code>
@@ -75,16 +75,16 @@ public sealed class RestoreZabbixHostCommand : ZabbixUndoCmdlet
     private bool _hasTransaction;
 
     /// <summary>
-    /// Technical names of hosts or templates. A name with wildcards, such as web*, takes only the last deletion that
-    /// matches. A warning names the matching hosts of earlier deletions. With -TargetXid, the default is all that the
-    /// transaction deleted or unlinked.
+    /// Technical names of hosts or templates. A name with wildcards, such as web*, selects only the last deletion that
+    /// matches. A warning names the matching hosts of earlier deletions. With -TargetXid, the default is everything
+    /// that the transaction deleted or unlinked.
     /// </summary>
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = "Name")]
     [Parameter(Position = 0, ParameterSetName = "Xid")]
     [Form(TextForm.OneLine), SupportsWildcards, ValidateNotNullOrEmpty]
     public string[] Name { get; set; } = [];
 
-    /// <summary>A name from the pipeline. All piped names count together, as in -Name.</summary>
+    /// <summary>A name from the pipeline. All piped names are combined, as in -Name.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Piped", ValueFromPipeline = true)]
     [TargetName(TargetKind.ZabbixHost, LeavesOthers = true), Form(TextForm.OneLine)]
     public string? InputObject { get; set; }
@@ -107,7 +107,7 @@ public sealed class RestoreZabbixHostCommand : ZabbixUndoCmdlet
     public string? Lsn { get; set; }
 
     /// <summary>
-    /// A name with wildcards stands for its matches in all deletions since the oldest backup, not only in the last one.
+    /// A name with wildcards selects its matches in all deletions since the oldest backup, not only in the last one.
     /// Without a name, several transactions may be piped in.
     /// </summary>
     [Parameter]

@@ -5,10 +5,10 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 
-/// <summary>Tests if the cluster can be restored to a time, an LSN, a transaction or a restore point.</summary>
+/// <summary>Tests whether the cluster can be restored to a time, an LSN, a transaction or a restore point.</summary>
 /// <remarks>
 /// <para>Use it before Restore-PgPointInTime, which evaluates its target by the same rules. The result names the backup
-/// set to restore and the timeline to follow. Reason says why the target can be reached or not. Pipe the result into
+/// set to restore and the timeline to follow. Reason says why the target can or cannot be reached. Pipe the result into
 /// Restore-PgPointInTime. The command changes nothing.</para>
 /// <para>The target can be reached if a backup set without page errors was complete by then, WAL follows the set
 /// without a gap, and the archived WAL has a commit after the target, because PostgreSQL stops only there. If one of
@@ -22,11 +22,11 @@ namespace ZabbixDR.Commands.Recovery;
 /// </remarks>
 /// <example>
 /// <code>Test-PgRecoveryTarget -TargetTime '2026-03-14 02:40:00+00'</code>
-/// <para>Tells if the cluster can be restored to this time.</para>
+/// <para>Shows whether the cluster can be restored to this time.</para>
 /// </example>
 /// <example>
 /// <code>Test-PgRecoveryTarget -TargetTime '2026-03-14 03:40' -TimeZone Europe/Berlin -TargetTimeline 3</code>
-/// <para>The same for the time that a clock in Berlin showed, along timeline 3.</para>
+/// <para>The same for a time given in Berlin local time, along timeline 3.</para>
 /// </example>
 /// <example>
 /// <code>Test-PgRecoveryTarget -TargetXid 48112 -Exclusive | Restore-PgPointInTime -WhatIf</code>
@@ -37,7 +37,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <seealso cref="RestorePgPointInTimeCommand"/>
 /// <example>
 /// <code>Get-PgBackRestBackup | Test-PgRecoveryTarget</code>
-/// <para>Tells for each backup set if the cluster can be restored to its end.</para>
+/// <para>Shows for each backup set whether the cluster can be restored to its end.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "PgRecoveryTarget", DefaultParameterSetName = "Time")]
 [OutputType(typeof(PgRecoveryTarget))]
@@ -59,7 +59,7 @@ public sealed class TestPgRecoveryTargetCommand : RecoveryTargetCmdlet
     [Deserialized(typeof(PgWalTransaction))]
     public PgWalTransaction? Transaction { get; set; }
 
-    /// <summary>Leaves the target itself out: the recovery would stop just before it.</summary>
+    /// <summary>Excludes the target itself: the recovery would stop just before it.</summary>
     [Parameter(ParameterSetName = "Transaction")]
     [Parameter(ParameterSetName = "Time")]
     [Parameter(ParameterSetName = "Lsn")]

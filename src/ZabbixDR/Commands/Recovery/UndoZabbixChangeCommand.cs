@@ -6,12 +6,12 @@ using ZabbixDR.Pipeline.Parameters;
 namespace ZabbixDR.Commands.Recovery;
 
 /// <summary>
-/// Takes back deletions and updates of Zabbix's configuration. Later changes are kept, and Zabbix keeps running.
+/// Undoes deletions and updates in Zabbix's configuration. Later changes are kept, and Zabbix keeps running.
 /// </summary>
 /// <remarks>
 /// <para>Use it if somebody deleted or changed something by mistake: items, triggers, graphs, discovery rules, macros,
-/// dashboards, maps, actions, media types, maintenances, services, groups, users, proxies or global settings, also in a
-/// mass update. Find-PgRecoveryTarget finds the change. It lists an update only with -All.</para>
+/// dashboards, maps, actions, media types, maintenances, services, groups, users, proxies or global settings, including
+/// in a mass update. Find-PgRecoveryTarget finds the change. It lists an update only with -All.</para>
 /// <para>Deleted objects come back with their old ids, and items with their values. Changed fields get their old
 /// values. What an update added, such as a tag, is removed. Events, alerts and sessions do not come back. A change that
 /// only created objects is refused: delete them in the frontend.</para>
@@ -21,22 +21,22 @@ namespace ZabbixDR.Commands.Recovery;
 /// so.</para>
 /// <para>The command restores a backup set to a temporary instance, without history, trends and events. It reads that
 /// copy just before and just after each change. It then undoes all changes in one transaction, the newest first, with
-/// entries of the user ZabbixDR in the audit log. If one cannot be undone, none is. There is one question, and one
-/// result for each change. The active Zabbix server is told to read its configuration, and passes it on to its
-/// proxies.</para>
-/// <para>Values follow when the configuration is back. If Zabbix may have deleted some, they come from a second copy,
-/// which has the tables that have lost rows. Values of an item that still exists come back too: pipe in the transaction
-/// that cleared its history, or those of the housekeeper. If this part fails (ValuesNotRestored), the configuration
-/// stays, and -ValuesOnly repeats it.</para>
-/// <para>If the missing values do not fit on the disks of the primary or of a standby, the command refuses them with
-/// the figures. It also stops while it writes, if disk space gets short or the archiver does not keep up. The result
-/// counts the values that were committed, and a repeat adds the rest.</para>
+/// entries by the user ZabbixDR in the audit log. If one cannot be undone, none is. There is one confirmation prompt,
+/// and one result for each change. The active Zabbix server is told to reload its configuration, and passes it on to
+/// its proxies.</para>
+/// <para>Values are restored after the configuration. If Zabbix may have deleted some of them, they come from a second
+/// copy, which has the tables that have lost rows. Values of an item that still exists come back too: pipe in the
+/// transaction that cleared its history, or those of the housekeeper. If this part fails (ValuesNotRestored), the
+/// configuration stays, and -ValuesOnly retries it.</para>
+/// <para>If the missing values do not fit on the disks of the primary or of a standby, the command refuses to restore
+/// them and reports the sizes. It also stops while it writes, if disk space runs low or the archiver does not keep up.
+/// The result counts the values that were committed, and running the command again adds the rest.</para>
 /// </remarks>
 /// <example>
 /// <code>
 /// Find-PgRecoveryTarget -After 2h -User Admin -All -ArchiveWal | Select-Object -Last 1 | Undo-ZabbixChange
 /// </code>
-/// <para>Takes back the last change of the user Admin.</para>
+/// <para>Undoes the last change by the user Admin.</para>
 /// </example>
 /// <example>
 /// <code>Find-PgRecoveryTarget -After 1d -Name 'Network overview' | Undo-ZabbixChange -WhatIf</code>
@@ -44,7 +44,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// </example>
 /// <example>
 /// <code>Undo-ZabbixChange 48112 -Force</code>
-/// <para>Takes back a transaction by its number, also in the fields that were changed again since.</para>
+/// <para>Undoes a transaction by its number, including the fields that were changed again since.</para>
 /// </example>
 /// <seealso cref="FindPgRecoveryTargetCommand"/>
 /// <seealso cref="RestoreZabbixHostCommand"/>
@@ -75,7 +75,9 @@ public sealed class UndoZabbixChangeCommand : ZabbixUndoCmdlet
     [ValidateRange(1, int.MaxValue)]
     public int? TargetTimeline { get; set; }
 
-    /// <summary>Overwrites the fields that were changed again since. It does not answer the question.</summary>
+    /// <summary>
+    /// Overwrites the fields that were changed again since. It does not suppress the confirmation prompt.
+    /// </summary>
     [Parameter]
     [Alias("F")]
     public SwitchParameter Force { get; set; }

@@ -25,7 +25,7 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
     public SwitchParameter ValuesOnly { get; set; }
 
     /// <summary>
-    /// Makes the copy, writes nothing, and returns what would change: each field with its present value and the one
+    /// Makes the copy, writes nothing, and returns what would change: each field with its current value and the one
     /// that would come back, and the conflicts. Secrets are masked. Like a drill, it asks for confirmation only with
     /// -Confirm, or if $ConfirmPreference is Medium or Low.
     /// </summary>

@@ -11,15 +11,16 @@ namespace ZabbixDR.Commands.Runs;
 
 /// <summary>Approves a saved plan with your SSH key.</summary>
 /// <remarks>
-/// <para>It shows the plan, asks, and appends your name, the time and an SSH signature of the plan to the file. Any
-/// later change of the plan makes the approval invalid. approval.allowedSigners in the topology says whose keys count.
-/// The command needs ssh-keygen on this machine, and no node. ssh-keygen asks for the passphrase of the key.</para>
+/// <para>It shows the plan, prompts for confirmation, and appends your name, the time and an SSH signature of the plan
+/// to the file. Any later change to the plan makes the approval invalid. approval.allowedSigners in the topology says
+/// whose keys count. The command needs ssh-keygen on this machine, and does not contact any node. ssh-keygen asks for
+/// the passphrase of the key.</para>
 /// <para>Invoke-DrPlan needs the approval of a second person: one whose name before the at sign is not the user who
 /// made the plan. So make plans from personal accounts, not as root.</para>
 /// </remarks>
 /// <example>
 /// <code>Approve-DrPlan ./restore.json</code>
-/// <para>Shows the plan, asks, and signs it with ~/.ssh/id_ed25519.</para>
+/// <para>Shows the plan, prompts for confirmation, and signs it with ~/.ssh/id_ed25519.</para>
 /// </example>
 /// <seealso cref="NewDrPlanCommand"/>
 /// <seealso cref="InvokeDrPlanCommand"/>
@@ -40,7 +41,9 @@ public sealed class ApproveDrPlanCommand : DeploymentCmdlet
     public string KeyFile { get; set; } = System.IO.Path.Join(
         Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".ssh", "id_ed25519");
 
-    /// <summary>Your name in the allowed signers file. Needed only if that file has your key for several.</summary>
+    /// <summary>
+    /// Your name in the allowed signers file. Needed only if that file lists your key for several principals.
+    /// </summary>
     [Parameter]
     [Form(TextForm.OneWord)]
     public string? Principal { get; set; }

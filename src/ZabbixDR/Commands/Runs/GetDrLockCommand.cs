@@ -8,9 +8,9 @@ namespace ZabbixDR.Commands.Runs;
 /// <summary>Shows which recovery run holds the deployment's lock, for each node.</summary>
 /// <remarks>
 /// <para>A run takes the lock on every node that answers. If it is interrupted or fails, it keeps the lock, so that
-/// nobody else changes what is half done. Get-DrScenario tells whether to resume, undo or abandon it.</para>
-/// <para>FencingNumber is the fencing token: the highest number ever given out on the node. The node refuses commands
-/// of a run with a lower number.</para>
+/// nobody else changes what is half done. Get-DrScenario shows whether to resume, undo or abandon it.</para>
+/// <para>FencingNumber is the fencing token: the highest number ever issued on the node. The node refuses commands of a
+/// run with a lower number.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-DrLock</code>

@@ -7,22 +7,22 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Runs;
 
-/// <summary>Runs a plan from New-DrPlan if it still fits the deployment.</summary>
+/// <summary>Runs a plan from New-DrPlan if it still matches the deployment.</summary>
 /// <remarks>
-/// <para>It checks the nodes again and makes the plan again from the same request. If a fact is different now (the
+/// <para>It checks the nodes again and re-creates the plan from the same request. If a fact is different now (the
 /// primary, its timeline, the etcd cluster, a version, the content of the snapshot), or if a step would be different,
 /// it refuses, and the error lists each difference (PlanDrifted). It also refuses a plan of another deployment
-/// (PlanOfAnotherDeployment) and one that was run already (PlanWasRun).</para>
+/// (PlanOfAnotherDeployment) and one that was already run (PlanWasRun).</para>
 /// <para>A plan of an earlier version of the module runs with the steps of this version, after a warning. Its facts
 /// must still be true.</para>
-/// <para>If the topology has the section approval, it runs only a file that a second person has signed with
+/// <para>If the topology has the approval section, it runs only a file that a second person has signed with
 /// Approve-DrPlan (ApprovalMissing, ApprovalInvalid).</para>
 /// <para>-WhatIf does the same checks, shows the plan and changes nothing. The run is the same as with the original
 /// command: it has a journal and the lock, and Resume-DrRun can resume it.</para>
 /// </remarks>
 /// <example>
 /// <code>Invoke-DrPlan ./restore.json</code>
-/// <para>Checks the plan, shows it, asks you, and runs it.</para>
+/// <para>Checks the plan, shows it, prompts for confirmation, and runs it.</para>
 /// </example>
 /// <example>
 /// <code>New-DrPlan { Restore-EtcdSnapshot ./etcd.db } | Invoke-DrPlan -WhatIf</code>

@@ -13,10 +13,10 @@ namespace ZabbixDR.Commands.Runs;
 /// and refuses what it would refuse otherwise, but it does not run: New-DrPlan returns its plan. Run the plan with
 /// Invoke-DrPlan. This works for each recovery that shows a plan with -WhatIf.</para>
 /// <para>No command of this module changes anything in the braces. Take a snapshot of etcd, or fetch it from a node,
-/// before you make the plan. All other code really runs: programs such as rm, and the functions of script modules,
-/// ignore the -WhatIf that is set there. The first error ends the planning.</para>
+/// before you make the plan. All other code does run: programs such as rm, and the functions of script modules, ignore
+/// the -WhatIf that is set there. The first error ends the planning.</para>
 /// <para>With -OutFile, it saves the plan as JSON: the facts that it found, and each step with its exact commands, its
-/// reason, its postcondition (Proof), and its rollback (Undo). Expected tells how long such steps took in this user's
+/// reason, its postcondition (Proof), and its rollback (Undo). Expected shows how long such steps took in this user's
 /// earlier runs, if there were any.</para>
 /// </remarks>
 /// <example>

@@ -9,9 +9,9 @@ namespace ZabbixDR.Commands.Runs;
 /// <summary>Removes the deployment's lock from a node, to abandon the recovery run that holds it.</summary>
 /// <remarks>
 /// The run is recorded as abandoned, and can never be resumed. Everything stays as the run left it: a service that the
-/// run has blocked stays blocked, and a restore goes on. Stop-DrRun abandons a run on all nodes at once, and stops such
-/// work. If a command of the old run is still running on the node, Remove-DrLock waits for its end. It returns the lock
-/// that was removed.
+/// run has blocked stays blocked, and a restore keeps running. Stop-DrRun abandons a run on all nodes at once, and
+/// stops such work. If a command of the old run is still running on the node, Remove-DrLock waits for it to finish. It
+/// returns the lock that was removed.
 /// </remarks>
 /// <example>
 /// <code>Get-DrLock | Where-Object Run | Remove-DrLock -Reason 'Restored by hand, ticket 4711'</code>

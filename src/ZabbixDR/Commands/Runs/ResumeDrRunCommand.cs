@@ -9,22 +9,22 @@ namespace ZabbixDR.Commands.Runs;
 /// <summary>Resumes a recovery run that was interrupted or has failed.</summary>
 /// <remarks>
 /// <para>It reads the run's journal on the management host and on the nodes. It takes over the lock. If the interrupted
-/// process is still alive somewhere, that process can change nothing more. It checks each step that is not verified as
-/// done, and does not repeat what is done already. Its question sums up what is left; -WhatIf shows the remaining
-/// steps.</para>
+/// process is still alive somewhere, that process can no longer change anything. It checks each step that is not
+/// verified as done, and does not repeat what is already done. The confirmation prompt summarizes what is left; -WhatIf
+/// shows the remaining steps.</para>
 /// <para>A service that the run had started may have died since, for example in a reboot. The command first starts such
 /// services again, with a warning for each. It does not start a service whose unit a run has blocked, or a Patroni that
 /// could become a second primary.</para>
-/// <para>It refuses a run that was abandoned (RunAbandoned), or that a later run or a new primary has overtaken
-/// (RunOvertaken). It works out again what the run loses, and stops if that has grown (LossHasGrown). If a node of the
-/// run is lost, Get-DrScenario tells whether the run can continue with -Fenced.</para>
+/// <para>It refuses a run that was abandoned (RunAbandoned), or that a later run or a new primary has superseded
+/// (RunOvertaken). It recalculates the data loss of the run, and stops if the loss has grown (LossHasGrown). If a node
+/// of the run is lost, Get-DrScenario shows whether the run can continue with -Fenced.</para>
 /// <para>It also works from another management host, because the nodes keep the plan. There it changes only nodes that
-/// have a copy of this plan themselves (PlanUnconfirmed). So one node that somebody has taken over cannot decide what
+/// have a copy of this plan themselves (PlanUnconfirmed). A single compromised node therefore cannot decide what
 /// happens on the others.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-DrRun | Where-Object Status -in Failed, Unfinished | Select-Object -First 1 | Resume-DrRun</code>
-/// <para>Resumes the newest run that has not come to its end.</para>
+/// <para>Resumes the newest run that has not finished.</para>
 /// </example>
 /// <example>
 /// <code>Resume-DrRun 20261122T031500Z-1f3a -WhatIf</code>
@@ -57,7 +57,8 @@ public sealed class ResumeDrRunCommand : RunCmdlet
     public string Id { get; set; } = "";
 
     /// <summary>
-    /// Lost sites, or nodes by name. You have made sure that they stay off or disconnected. The run skips their steps.
+    /// Lost sites, or nodes by name. You have made sure that they stay powered off or disconnected. The run skips their
+    /// steps.
     /// </summary>
     [Parameter]
     [TargetName(TargetKind.Site)]

@@ -6,13 +6,13 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Runs;
 
-/// <summary>Abandons a recovery run for good, and removes its lock.</summary>
+/// <summary>Permanently abandons a recovery run, and removes its lock.</summary>
 /// <remarks>
 /// <para>It records in the run's journal that the run is abandoned, so that nobody can resume it from any management
 /// host. It stops the run's work on the nodes, such as a restore, and removes the lock from each node that answers. If
-/// the run's process is still alive, that process can change these nodes no more.</para>
+/// the run's process is still alive, that process can no longer change these nodes.</para>
 /// <para>It changes no data, and a service that the run has blocked stays blocked. Run Get-DrScenario afterwards. A
-/// node that is off keeps the lock. When it is back, repeat the command.</para>
+/// node that is powered off keeps the lock. When it is back, repeat the command.</para>
 /// </remarks>
 /// <example>
 /// <code>Stop-DrRun 20261122T031500Z-1f3a -Reason 'pg-siteA is lost, ticket 4711'</code>

@@ -8,13 +8,13 @@ namespace ZabbixDR.Commands.Runs;
 
 /// <summary>Starts the services that an ended recovery run has left blocked, where that is safe.</summary>
 /// <remarks>
-/// <para>A run blocks the units that it stops. The block stays if you abandon the run, and on a host that was off when
-/// the run ended. This command lifts each block that is safe to lift now, starts its service, and says why the others
-/// stay. Run Get-DrScenario afterwards: it may advise the command again.</para>
-/// <para>Beside a primary, a blocked server becomes a standby. Its old data is put back first if the run had moved it,
-/// and half-restored data is deleted. Without a primary, only the server with the newest data starts. Zabbix starts
-/// once there is a primary. A member of etcd stays blocked if its cluster was replaced, and so does a host whose
-/// rebuild is half done.</para>
+/// <para>A run blocks the units that it stops. The block remains if you abandon the run, and on a host that was powered
+/// off when the run ended. This command lifts each block that is safe to lift now, starts its service, and says why the
+/// others remain. Run Get-DrScenario afterwards: it may advise you to run this command again.</para>
+/// <para>If there is a primary, a blocked server becomes a standby. Its old data is put back first if the run had moved
+/// it, and half-restored data is deleted. Without a primary, only the server with the newest data starts. Zabbix starts
+/// once there is a primary. An etcd member stays blocked if its cluster was replaced, and so does a host whose rebuild
+/// is half done.</para>
 /// <para>The command is a run of its own. After it, the blocking run can no longer be undone.</para>
 /// </remarks>
 /// <example>
@@ -23,7 +23,7 @@ namespace ZabbixDR.Commands.Runs;
 /// </example>
 /// <example>
 /// <code>Unblock-DrService -Fenced pg-siteA</code>
-/// <para>Starts the server that is left, although the lost one may have newer data.</para>
+/// <para>Starts the surviving server, even though the lost one may have newer data.</para>
 /// </example>
 /// <seealso cref="StopDrRunCommand"/>
 /// <seealso cref="UndoDrRunCommand"/>
@@ -39,16 +39,16 @@ public sealed class UnblockDrServiceCommand : RunCmdlet
     [ValidateNotNullOrEmpty]
     public string[] Node { get; set; } = [];
 
-    /// <summary>
-    /// Lost sites, or nodes by name. You have made sure that they stay off or disconnected.
-    /// </summary>
+    /// <summary>Lost sites, or nodes by name. You have made sure that they stay powered off or disconnected.</summary>
     [Parameter]
     [TargetName(TargetKind.Site)]
     [ArgumentCompleter(typeof(SiteCompleter))]
     [ValidateNotNullOrEmpty]
     public string[] Fenced { get; set; } = [];
 
-    /// <summary>Lets the server of -Node lead, even if another one has or may have newer data.</summary>
+    /// <summary>
+    /// Lets the server named in -Node become the leader, even if another one has or may have newer data.
+    /// </summary>
     [Parameter]
     public SwitchParameter Force { get; set; }
 

@@ -11,20 +11,20 @@ namespace ZabbixDR.Commands.Runs;
 /// Rolls a recovery run back to the state before it, whether the run was interrupted, failed or succeeded.
 /// </summary>
 /// <remarks>
-/// <para>It checks the nodes first: their state decides, not only the journal. -WhatIf shows the whole plan and changes
-/// nothing; New-DrPlan can save it. If the old data is gone, no rollback is possible, and the command refuses
-/// (NothingToGoBackTo).</para>
+/// <para>It checks the nodes first: it relies on their actual state, not only on the journal. -WhatIf shows the whole
+/// plan and changes nothing; New-DrPlan can save it. If the old data is gone, no rollback is possible, and the command
+/// refuses (NothingToGoBackTo).</para>
 /// <para>The rollback is a run of its own, with a plan, a journal and an id. It takes over the lock of the first run,
-/// which can then change nothing more and cannot be resumed. If the rollback is interrupted or fails, resume it with
-/// Resume-DrRun.</para>
-/// <para>Restore-DrSite, Restore-DrCluster, Invoke-DrSwitchback and Remove-PgForeignTimeline have no undo, nor has an
-/// undo itself (UndoUnknown). The property CanUndo from Get-DrRun tells it for each run.</para>
+/// which can then no longer change anything and cannot be resumed. If the rollback is interrupted or fails, resume it
+/// with Resume-DrRun.</para>
+/// <para>Restore-DrSite, Restore-DrCluster, Invoke-DrSwitchback and Remove-PgForeignTimeline cannot be rolled back, and
+/// neither can a rollback (UndoUnknown). The property CanUndo from Get-DrRun shows this for each run.</para>
 /// <para>After Restore-EtcdSnapshot: if no data was moved yet, it starts etcd where the run had stopped it, replaces a
-/// frozen Patroni with a new process, and deletes what the run left. If data was moved, it freezes Patroni (PostgreSQL
-/// continues to run), stops etcd on all members, puts the old data back, starts etcd and verifies it. It replaces
-/// Patroni, first on the server that accepts writes, and commits a transaction through PostgreSQL. The restored data
-/// stays in the data directory as member.undone-RUN. What was written into etcd since the restore is then no longer in
-/// use.</para>
+/// frozen Patroni with a new process, and deletes the run's leftover files. If data was moved, it freezes Patroni
+/// (PostgreSQL continues to run), stops etcd on all members, puts the old data back, starts etcd and verifies it. It
+/// replaces Patroni, first on the server that accepts writes, and commits a transaction through PostgreSQL. The
+/// restored data stays in the data directory as member.undone-RUN. What was written into etcd since the restore is then
+/// no longer in use.</para>
 /// <para>After Repair-EtcdQuorum or Invoke-DrFailover: it unblocks the etcd members that the run has stopped, and
 /// starts them on their old data. It does not undo changes to Patroni's settings, or what a hook did. No rollback is
 /// possible once the run has begun to start the surviving member as a cluster of one, to move the data of a returning
@@ -33,7 +33,7 @@ namespace ZabbixDR.Commands.Runs;
 /// puts the old data back if it was moved, and starts Patroni, first on the former primary, and Zabbix. After -InPlace,
 /// a standby becomes the leader, since it has the old data. Later, no rollback is possible (NothingToGoBackTo).</para>
 /// <para>If the old primary is lost, name it with -Fenced. The standby with the newest data then takes over, without a
-/// restore, unless it has the tag nofailover. A run that a later run or a new primary has overtaken is refused
+/// restore, unless it has the tag nofailover. A run that a later run or a new primary has superseded is refused
 /// (RunOvertaken).</para>
 /// </remarks>
 /// <example>
@@ -67,7 +67,8 @@ public sealed class UndoDrRunCommand : RunCmdlet
     public string Id { get; set; } = "";
 
     /// <summary>
-    /// Lost sites, or nodes by name. You have made sure that they stay off or disconnected. The undo leaves them out.
+    /// Lost sites, or nodes by name. You have made sure that they stay powered off or disconnected. The undo leaves
+    /// them out.
     /// </summary>
     [Parameter]
     [TargetName(TargetKind.Site)]

@@ -5,13 +5,13 @@ using ZabbixDR.Pipeline.Cmdlets;
 namespace ZabbixDR.Commands.Schedules;
 
 /// <summary>
-/// Gets the scheduled jobs: when they run, how the last run ended, and if they are still as installed.
+/// Gets the scheduled jobs: when they run, how the last run ended, and whether they are still as installed.
 /// </summary>
 /// <remarks>
 /// <para>State compares each job with what Install-DrSchedule would install: Missing, Changed (a file differs),
 /// Stopped (the timer does not run, or does not start with the host) or Outdated (an earlier version of the module or
 /// of the topology installed it). Install-DrSchedule corrects all of them.</para>
-/// <para>On a replica, the jobs of pgBackRest end as Skipped. Message is the reason of a failure. The whole output of
+/// <para>On a replica, the jobs of pgBackRest end as Skipped. Message is the reason for a failure. The whole output of
 /// the last run is on the host, in /var/lib/zabbixdr/schedule, and in the journal of Unit.</para>
 /// </remarks>
 /// <example>

@@ -9,28 +9,29 @@ namespace ZabbixDR.Commands.Schedules;
 
 /// <summary>Installs the scheduled jobs: backups, verification, restore drills and checks.</summary>
 /// <remarks>
-/// <para>Use it to set up the schedule. Run it again after a change of the topology file and after an upgrade of the
-/// module. A second run changes nothing. Section schedule of the topology has the times, as in systemd.time(7) and in
-/// the time zone of each host.</para>
+/// <para>Use it to set up the schedule. Run it again after a change to the topology file and after an upgrade of the
+/// module. A second run changes nothing. The schedule section of the topology has the times, as in systemd.time(7) and
+/// in the time zone of each host.</para>
 /// <list type="bullet">
-/// <item>FullBackup, DiffBackup and Verify run pgBackRest on the PostgreSQL nodes. Both nodes have them, and only the
-/// primary does them, so backups continue after a failover. If a repository has a host, they run there. The nodes need
-/// no PowerShell.</item>
+/// <item>FullBackup, DiffBackup and Verify run pgBackRest on the PostgreSQL nodes. They are installed on both nodes,
+/// but only the primary performs them, so backups continue after a failover. If a repository has a host, they run
+/// there. The nodes need no PowerShell.</item>
 /// <item>EtcdSnapshot, Configuration, RestoreDrill and Readiness need the module. They run on the management host, as
 /// the user who installs them. They do not see the environment variables of your session: use file: for secrets.</item>
 /// </list>
-/// <para>It first tries what each job needs in its own environment: secrets, the SSH login, directories, programs and
-/// repositories. A warning names what would fail, and the job is installed all the same.</para>
-/// <para>systemd starts the jobs, and makes up for a run that was due while the host was off. If the management host
-/// has no systemd, cron starts them, and nothing is made up for. On Windows, they are tasks of the Task
-/// Scheduler.</para>
-/// <para>No backup starts while a recovery run holds the node. After a backup, old ones expire by the retention. But
-/// nothing expires if a backup with page errors would become the oldest. A scheduled backup does not estimate the
-/// free space and does not look for a second primary, as Invoke-PgBackRestBackup does.</para>
-/// <para>A warning names each older cron job that backs up the same: in /etc/crontab, /etc/cron.d and the users'
-/// crontabs, also through a script. They stay unless you add -RetireCronJob.</para>
+/// <para>It first tests what each job needs in its own environment: secrets, the SSH login, directories, programs and
+/// repositories. A warning names what would fail, and the job is installed anyway.</para>
+/// <para>systemd starts the jobs, and catches up on a run that was due while the host was powered off. If the
+/// management host has no systemd, cron starts them, and missed runs are skipped. On Windows, they are tasks of the
+/// Task Scheduler.</para>
+/// <para>No backup starts while a recovery run holds the node. After a backup, old ones expire according to the
+/// retention. However, nothing expires if a backup with page errors would become the oldest. A scheduled backup does
+/// not estimate the free space and does not look for a second primary, unlike Invoke-PgBackRestBackup.</para>
+/// <para>A warning names each older cron job that backs up the same data: in /etc/crontab, /etc/cron.d and the users'
+/// crontabs, including through a script. They stay unless you add -RetireCronJob.</para>
 /// <para>-WhatIf lists the files, and -WhatIf -Verbose also shows their content. Get-DrSchedule shows how the jobs
-/// ended, and Test-DrReadiness fails if one did not. After Install-DrMonitoring, that opens a problem in Zabbix.</para>
+/// ended, and Test-DrReadiness fails if one did not succeed. After Install-DrMonitoring, that opens a problem in
+/// Zabbix.</para>
 /// </remarks>
 /// <example>
 /// <code>Install-DrSchedule -WhatIf</code>
@@ -42,7 +43,7 @@ namespace ZabbixDR.Commands.Schedules;
 /// </example>
 /// <example>
 /// <code>Install-DrSchedule pg-siteA -Confirm:$false</code>
-/// <para>Installs the jobs on one node, for example after it was rebuilt. Does not ask.</para>
+/// <para>Installs the jobs on one node, for example after it was rebuilt. Does not prompt.</para>
 /// </example>
 /// <example>
 /// <code>Get-DrSchedule | Where-Object State -ne Installed | Install-DrSchedule</code>
@@ -64,7 +65,7 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
     private readonly List<DrSchedule> _installed = [];
 
     /// <summary>
-    /// Turns the cron lines that the installed jobs replace into comments. A copy of each file stays on its host, in
+    /// Comments out the cron lines that the installed jobs replace. A copy of each file stays on its host, in
     /// /var/lib/zabbixdr/retired-cron. A line that does more than the scheduled job stays, and a warning says why.
     /// </summary>
     [Parameter]

@@ -8,14 +8,14 @@ namespace ZabbixDR.Commands.Schedules;
 
 /// <summary>Runs scheduled jobs now, and waits for their results.</summary>
 /// <remarks>
-/// <para>Use it to try a new schedule, or to repeat a job that has failed. The job runs as it does at its time: with
-/// its own account and environment, and its result counts for Get-DrSchedule and Test-DrReadiness.</para>
+/// <para>Use it to try a new schedule, or to retry a job that has failed. The job runs as it does at its scheduled
+/// time: with its own account and environment, and its result counts for Get-DrSchedule and Test-DrReadiness.</para>
 /// <para>The jobs run one after the other. On a replica, those of pgBackRest end as Skipped. A job that fails returns
 /// its result and an error (ScheduledJobFailed). After Ctrl+C, a job of systemd or the Task Scheduler continues.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-DrSchedule | Where-Object LastResult -in Failed, Missed | Start-DrSchedule</code>
-/// <para>Repeats the jobs that failed or did not run.</para>
+/// <para>Retries the jobs that failed or did not run.</para>
 /// </example>
 /// <example>
 /// <code>Start-DrSchedule -Job FullBackup</code>

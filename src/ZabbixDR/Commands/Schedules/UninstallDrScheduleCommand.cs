@@ -6,10 +6,10 @@ namespace ZabbixDR.Commands.Schedules;
 
 /// <summary>Removes the scheduled jobs that Install-DrSchedule installed.</summary>
 /// <remarks>
-/// It removes their files and timers, and what is known of their last runs. Backups, snapshots and archives stay. A job
-/// that is running now continues. To stop a single job permanently, set its time to never in section schedule of the
-/// topology, and run Install-DrSchedule. If a repository keeps backups, these jobs apply its retention, and a warning
-/// says how to give that back to pgBackRest.
+/// It removes their files and timers, and the records of their last runs. Backups, snapshots and archives stay. A job
+/// that is running now continues. To stop a single job permanently, set its time to never in the schedule section of
+/// the topology, and run Install-DrSchedule. If a repository keeps backups beyond the retention, these jobs apply its
+/// retention, and a warning says how to hand retention back to pgBackRest.
 /// </remarks>
 /// <example>
 /// <code>Uninstall-DrSchedule</code>

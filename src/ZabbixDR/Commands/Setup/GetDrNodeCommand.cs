@@ -8,10 +8,10 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Setup;
 
-/// <summary>Gets the nodes of the deployment and tells if they can be reached.</summary>
+/// <summary>Gets the nodes of the deployment and shows whether they can be reached.</summary>
 /// <remarks>
-/// It logs in to all nodes at the same time. A node that does not answer is Unreachable; one that answers but does not
-/// let us in is Refused. Reason says why. A node that does not answer takes access.connectTimeout of the topology (10
+/// It logs in to all nodes at the same time. A node that does not answer is Unreachable; one that answers but rejects
+/// the login is Refused. Reason says why. A node that does not answer takes access.connectTimeout of the topology (10
 /// seconds by default) and does not delay the others.
 /// </remarks>
 /// <example>

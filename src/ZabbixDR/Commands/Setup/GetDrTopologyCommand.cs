@@ -5,7 +5,7 @@ using ZabbixDR.Pipeline.Parameters;
 namespace ZabbixDR.Commands.Setup;
 
 /// <summary>Gets the deployment as its topology file describes it.</summary>
-/// <remarks>The result tells where secrets are stored. It does not contain the secrets themselves.</remarks>
+/// <remarks>The result shows where secrets are stored. It does not contain the secrets themselves.</remarks>
 /// <example>
 /// <code>(Get-DrTopology).Nodes</code>
 /// <para>Lists the nodes in the topology file.</para>

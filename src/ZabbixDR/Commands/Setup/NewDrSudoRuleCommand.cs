@@ -8,13 +8,13 @@ namespace ZabbixDR.Commands.Setup;
 /// Creates the privileges of a login user on the nodes: sudo rules, the program that they allow, and SQL.
 /// </summary>
 /// <remarks>
-/// <para>It installs nothing. On each node in Nodes, copy Content to Path (owner root, mode 0440). For profile Observe,
-/// also copy Program to ProgramPath (owner root, mode 0755). Run Sql once on the primary. Repeat this after each
-/// upgrade of the module.</para>
-/// <para>Profile Observe is for monitoring and pipelines. It has the privileges that the Get- and Test- commands need.
-/// Its sudo rules allow one program that runs only fixed queries, and its database role can read the state of the
+/// <para>It installs nothing. On each node in Nodes, copy Content to Path (owner root, mode 0440). For the Observe
+/// profile, also copy Program to ProgramPath (owner root, mode 0755). Run Sql once on the primary. Repeat this after
+/// each upgrade of the module.</para>
+/// <para>The Observe profile is for monitoring and pipelines. It has the privileges that the Get- and Test- commands
+/// need. Its sudo rules allow one program that runs only fixed queries, and its database role can read the state of the
 /// server. Users who only monitor need this role as postgres.monitorUser in their topology file.</para>
-/// <para>Profile Operate allows everything. A user who can restore is equal to root on the nodes.</para>
+/// <para>The Operate profile allows everything. A user who can restore is equivalent to root on the nodes.</para>
 /// </remarks>
 /// <example>
 /// <code>New-DrSudoRule | Format-List</code>

@@ -11,12 +11,12 @@ namespace ZabbixDR.Commands.Snapshots;
 /// <remarks>
 /// <para>It lists the files that Save-EtcdSnapshot wrote: in etcd.snapshots.directory on the management host, and in
 /// etcd.snapshots.nodeDirectory on the nodes in etcd.snapshots.copies. Revision is known only for files on the
-/// management host. A snapshot that is dated more than a day ahead shows a wrong clock, and is the last one.</para>
+/// management host. A snapshot that is dated more than a day ahead indicates a wrong clock, and is listed last.</para>
 /// <para>It also lists etcd-snapshot-*.db in /var/lib/etcd/backup on all members of etcd, where a script of your own
-/// may have saved them. Pipe one to Restore-EtcdSnapshot to restore it. This needs the sudo profile Operate.</para>
-/// <para>With -Verify, every file is read completely where it is stored, and Status tells if the checksum at its end is
-/// correct. No file is sent over the network for this. A node that cannot be asked is an error; the other places are
-/// still listed.</para>
+/// may have saved them. Pipe one to Restore-EtcdSnapshot to restore it. This needs the Operate sudo profile.</para>
+/// <para>With -Verify, every file is read completely where it is stored, and Status shows whether the checksum at its
+/// end is correct. No file is sent over the network for this. A node that cannot be queried is an error; the other
+/// locations are still listed.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-EtcdSnapshot</code>

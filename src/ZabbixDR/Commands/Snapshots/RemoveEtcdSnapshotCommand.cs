@@ -7,25 +7,26 @@ namespace ZabbixDR.Commands.Snapshots;
 
 /// <summary>Removes old etcd snapshots from the management host and from the nodes with copies.</summary>
 /// <remarks>
-/// <para>It applies the rules in each place separately: on the management host, and on each node in
+/// <para>It applies the rules in each location separately: on the management host, and on each node in
 /// etcd.snapshots.copies. -OlderThan removes what is older than this age. -KeepLast keeps this number of the newest
-/// valid snapshots, and all that is newer than the oldest of them. With both, it removes only what both rules allow. If
-/// you pipe snapshots, the rules apply only to these; without a rule, all of them are removed.</para>
-/// <para>It never removes the newest valid snapshot of a place, nor the one with the highest revision, because a clock
-/// may have been wrong. A warning tells if a rule selected one of them. First it reads all files completely, where they
-/// are stored, to find the valid ones: damaged ones do not count. If a place has no valid snapshot, it removes nothing
-/// there and reports an error (SnapshotNoneValid). A node that cannot be asked is also an error; the other places are
-/// done. A snapshot that is being written has another name and is not seen.</para>
-/// <para>A file that is dated more than a day ahead does not count for -KeepLast, and no rule removes it.</para>
+/// valid snapshots, and everything that is newer than the oldest of them. With both, it removes only what both rules
+/// allow. If you pipe snapshots, the rules apply only to these; without a rule, all of them are removed.</para>
+/// <para>It never removes the newest valid snapshot in a location, nor the one with the highest revision, because a
+/// clock may have been wrong. A warning is shown if a rule selected one of them. First it reads all files completely,
+/// where they are stored, to find the valid ones: damaged ones do not count. If a location has no valid snapshot, it
+/// removes nothing there and reports an error (SnapshotNoneValid). A node that cannot be queried is also an error; the
+/// other locations are still processed. A snapshot that is being written has a different name and is ignored.</para>
+/// <para>A file that is dated more than a day in the future does not count for -KeepLast, and no rule removes
+/// it.</para>
 /// </remarks>
 /// <example>
 /// <code>Remove-EtcdSnapshot -OlderThan 7d -KeepLast 5 -Confirm:$false</code>
-/// <para>For a schedule: removes what is older than a week, but keeps five valid snapshots in each place. Does not
-/// ask.</para>
+/// <para>For a schedule: removes what is older than a week, but keeps five valid snapshots in each location. Does not
+/// prompt.</para>
 /// </example>
 /// <example>
 /// <code>Get-EtcdSnapshot -Verify | Where-Object Status -eq ChecksumMismatch | Remove-EtcdSnapshot</code>
-/// <para>Removes the damaged snapshots, and asks before each one.</para>
+/// <para>Removes the damaged snapshots, and prompts before each one.</para>
 /// </example>
 /// <seealso cref="GetEtcdSnapshotCommand"/>
 /// <seealso cref="SaveEtcdSnapshotCommand"/>
@@ -47,7 +48,7 @@ public sealed class RemoveEtcdSnapshotCommand : StoreCmdlet
     [Duration]
     public TimeSpan? OlderThan { get; set; }
 
-    /// <summary>Number of the newest valid snapshots to keep in each place, 1 or more.</summary>
+    /// <summary>Number of the newest valid snapshots to keep in each location, 1 or more.</summary>
     [Parameter]
     [ValidateRange(1, int.MaxValue)]
     public int? KeepLast { get; set; }

@@ -9,17 +9,18 @@ namespace ZabbixDR.Commands.Snapshots;
 /// <summary>Saves a snapshot of etcd to a file on the management host, and copies it to nodes.</summary>
 /// <remarks>
 /// <para>It takes the snapshot from the healthy member with the highest revision, and not from the leader if another
-/// member has the same. First it checks that there is enough disk space (SnapshotDiskFull). The database is sent over
-/// TLS. The file gets its final name only when it is complete, its SHA-256 is the one that the member sent, and it is
-/// on disk. Only its owner can read it. After a failure or Ctrl+C, nothing is left.</para>
+/// member has the same revision. First it checks that there is enough disk space (SnapshotDiskFull). The database is
+/// sent over TLS. The file gets its final name only when it is complete, its SHA-256 is the one that the member sent,
+/// and it is on disk. Only its owner can read it. After a failure or Ctrl+C, no file is left behind.</para>
 /// <para>A snapshot on one host is lost with that host. Therefore it is copied to the nodes in etcd.snapshots.copies,
 /// into etcd.snapshots.nodeDirectory, and each node computes the SHA-256 of its copy. A copy that fails is an error.
-/// Copies tells which ones are verified.</para>
+/// Copies shows which ones are verified.</para>
 /// <para>If the topology has etcd.snapshots.keepDays, older snapshots are removed afterwards, on the management host
-/// and on the nodes with copies. The newest valid one in each place stays. With -Directory, nothing is removed.</para>
-/// <para>Warnings tell of a member with an alarm, of a revision below that of the newest snapshot in the directory, and
-/// of a cluster without a quorum. Without a quorum, the snapshot comes from the member with the most data, and only a
-/// client certificate with CN=root can get it.</para>
+/// and on the nodes with copies. The newest valid one in each location stays. With -Directory, nothing is
+/// removed.</para>
+/// <para>It warns about a member with an alarm, a revision below that of the newest snapshot in the directory, and a
+/// cluster without a quorum. Without a quorum, the snapshot comes from the member with the most data, and only a client
+/// certificate with CN=root can get it.</para>
 /// </remarks>
 /// <example>
 /// <code>Save-EtcdSnapshot | Test-EtcdSnapshot</code>
@@ -39,8 +40,8 @@ namespace ZabbixDR.Commands.Snapshots;
 public sealed class SaveEtcdSnapshotCommand : StoreCmdlet
 {
     /// <summary>
-    /// Member that gives the snapshot, by its name in the topology or the address of its endpoint. Default: the healthy
-    /// member with the newest data.
+    /// Member that provides the snapshot, by its name in the topology or the address of its endpoint. Default: the
+    /// healthy member with the newest data.
     /// </summary>
     [Parameter(Position = 0, ValueFromPipeline = true)]
     [TargetName(TargetKind.EtcdNode, Properties = ["Endpoint", "Member"])]

@@ -8,7 +8,7 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Snapshots;
 
-/// <summary>Tests if etcd snapshot files are complete and undamaged.</summary>
+/// <summary>Tests whether etcd snapshot files are complete and undamaged.</summary>
 /// <remarks>
 /// <para>It reads each file, compares it with the SHA-256 at its end, and reads the database in it. It also works on
 /// files that etcdctl saved. It needs neither etcd nor a connection. A copy on a node, as Get-EtcdSnapshot lists it, is

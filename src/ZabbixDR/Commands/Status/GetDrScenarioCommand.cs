@@ -5,18 +5,18 @@ using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Status;
 
-/// <summary>Tells what has happened to the deployment, and names the next command.</summary>
+/// <summary>Shows what has happened to the deployment, and names the next command.</summary>
 /// <remarks>
-/// <para>Run it first in every emergency. It checks the whole deployment, as Get-DrStatus does, and names the evidence,
-/// what happens by itself and until when, what is lost, and the next command with its parameters. It changes
-/// nothing.</para>
+/// <para>Run it first in every emergency. It checks the whole deployment, as Get-DrStatus does, and shows the evidence,
+/// what happens automatically if you wait and by when, what is lost, and the next command with its parameters. It
+/// changes nothing.</para>
 /// <para>Run the command that it names, and then Get-DrScenario again, until it says "Everything runs". Decision names
-/// what a person must decide or do before that command: for example, make sure that a site stays off. If something
-/// could not be read, the result says "not known". That does not mean that it is lost.</para>
-/// <para>For a service that does not work, Cause has its own last error, from the journal or its log file. The profile
-/// Observe reads no logs. The result is "Everything runs" only if one primary can go on writing, each standby follows,
-/// Zabbix collects, WAL is archived and there is a usable backup. No backup label may be in the future, and the clocks
-/// of the database and Zabbix servers must agree within 5 minutes.</para>
+/// what a person must decide or do before that command: for example, make sure that a site stays powered off. If
+/// something could not be read, the result says "not known". That does not mean that it is lost.</para>
+/// <para>For a service that does not work, Cause has its own last error, from the journal or its log file. The the
+/// Observe profile reads no logs. The result is "Everything runs" only if one primary can keep accepting writes, each
+/// standby is replicating, Zabbix is collecting data, WAL is archived and there is a usable backup. No backup label may
+/// be in the future, and the clocks of the database and Zabbix servers must agree within 5 minutes.</para>
 /// <para>It cannot see that data was deleted or changed by mistake, and still says "Everything runs".
 /// Find-PgRecoveryTarget finds the point in time before the mistake, and Restore-PgPointInTime recovers to it.</para>
 /// </remarks>
@@ -26,7 +26,7 @@ namespace ZabbixDR.Commands.Status;
 /// </example>
 /// <example>
 /// <code>if (-not (Get-DrScenario).IsHealthy) { exit 1 }</code>
-/// <para>Ends a script of your monitoring with an error if anything is wrong.</para>
+/// <para>Ends a monitoring script with an error if anything is wrong.</para>
 /// </example>
 /// <seealso cref="GetDrStatusCommand"/>
 /// <seealso cref="Recovery.InvokeDrFailoverCommand"/>

@@ -11,9 +11,9 @@ namespace ZabbixDR.Commands.Status;
 /// backup, the last restore drill and the scheduled jobs that failed. It also asks the frontends that the topology
 /// names, which must reach their database. The primary is the server that accepts writes now, even if Patroni's records
 /// still name another one. The command changes nothing.</para>
-/// <para>A node that does not answer within -Timeout counts as silent, so that a lost site delays the result by only
-/// some seconds. LossBytes tells how much data you would lose if the primary were lost now. ArchiveAge tells how much
-/// you would lose if all PostgreSQL servers were lost.</para>
+/// <para>A node that does not answer within -Timeout counts as not responding, so that a lost site delays the result by
+/// only a few seconds. LossBytes shows how much data you would lose if the primary were lost now. ArchiveAge shows how
+/// much you would lose if all PostgreSQL servers were lost.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-DrStatus</code>

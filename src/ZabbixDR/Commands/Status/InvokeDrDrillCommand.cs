@@ -6,13 +6,13 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Status;
 
-/// <summary>Rehearses the loss of a site while the service runs.</summary>
+/// <summary>Rehearses the loss of a site while the service keeps running.</summary>
 /// <remarks>
-/// <para>The site stays on, and production is not changed. The rehearsal has these parts:</para>
+/// <para>The site stays online, and production is not changed. The rehearsal has these parts:</para>
 /// <list type="bullet">
 /// <item>It computes what would happen, as Test-DrSurvival does.</item>
-/// <item>If the service would not come back by itself, it makes the plan of Invoke-DrFailover for this loss. Plan has
-/// it: read it once on a quiet day.</item>
+/// <item>If the service would not come back automatically, it creates the plan of Invoke-DrFailover for this loss. The
+/// Plan property contains it: read it once during normal operation.</item>
 /// <item>It looks for the programs of your hooks on the management host. It does not run them: your command would fence
 /// the site.</item>
 /// <item>It restores the newest backup to a temporary instance at another site, and queries it, as
@@ -50,7 +50,9 @@ public sealed class InvokeDrDrillCommand : DeploymentCmdlet
     [ValidateNotNullOrEmpty]
     public string? Site { get; set; }
 
-    /// <summary>Node on which the backup is restored. Default: the first one at another site that fits.</summary>
+    /// <summary>
+    /// Node on which the backup is restored. Default: the first one at another site that is suitable.
+    /// </summary>
     [Parameter]
     [ArgumentCompleter(typeof(NodeCompleter))]
     [ValidateNotNullOrEmpty]

@@ -8,18 +8,18 @@ namespace ZabbixDR.Commands.Status;
 
 /// <summary>Tests what would happen if a site, a link between sites or a node were lost now.</summary>
 /// <remarks>
-/// <para>It computes the result from the place of each node, etcd's own list of members, Patroni's rules for a
+/// <para>It computes the result from the location of each node, etcd's own list of members, Patroni's rules for a
 /// promotion, synchronous_commit as Zabbix's connections have it, the standby's extensions, and Zabbix's route to the
-/// database. It also runs the readiness checks of logins, connections and programs: a loss fails if the nodes that are
-/// left need something that fails there. Nothing is switched off. Each loss returns an object:</para>
+/// database. It also runs the readiness checks of logins, connections and programs: a loss fails if the remaining nodes
+/// need something that fails there. Nothing is powered off. Each loss returns an object:</para>
 /// <list type="bullet">
-/// <item>Pass: the service continues or comes back by itself, and no data is lost.</item>
-/// <item>Warn: it comes back by itself, but the last commits can be lost.</item>
+/// <item>Pass: the service continues or comes back automatically, and no data is lost.</item>
+/// <item>Warn: it comes back automatically, but the last commits can be lost.</item>
 /// <item>Fail: it stays down until an operator acts. Remediation is the command for that case.</item>
-/// <item>Error: the service is not complete now, or something that decides could not be read.</item>
+/// <item>Error: the service is already degraded, or something that the result depends on could not be read.</item>
 /// </list>
 /// <para>Two sites alone cannot both survive the loss of the other: etcd needs a majority of its members. With the
-/// third member at a third place, they can.</para>
+/// third member at a third location, they can.</para>
 /// </remarks>
 /// <example>
 /// <code>Test-DrSurvival</code>

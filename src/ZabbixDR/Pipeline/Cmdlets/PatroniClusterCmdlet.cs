@@ -9,8 +9,8 @@ namespace ZabbixDR.Pipeline.Cmdlets;
 public abstract class PatroniClusterCmdlet : DeploymentCmdlet
 {
     /// <summary>
-    /// Name of the cluster in Patroni. Another cluster than that of the deployment is refused (PatroniClusterUnknown).
-    /// Default: the cluster of the deployment.
+    /// Name of the cluster in Patroni. Any cluster other than that of the deployment is refused
+    /// (PatroniClusterUnknown). Default: the cluster of the deployment.
     /// </summary>
     [Parameter(ValueFromPipeline = true)]
     [TargetName(TargetKind.PatroniCluster)]

@@ -49,7 +49,7 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     [Alias("Name")]
     public string TargetName { get; set; } = "";
 
-    /// <summary>Recovers to the end of the backup, where the set is consistent for the first time.</summary>
+    /// <summary>Recovers to the end of the backup, where the set first becomes consistent.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Immediate")]
     [Alias("I")]
     public SwitchParameter Immediate { get; set; }
@@ -69,13 +69,13 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
 
     /// <summary>
     /// Backup set from Get-PgBackRestBackup or window from Get-PgRecoveryWindow, to recover to its end; or restore
-    /// point from New-PgRestorePoint. With -Latest or another target, a piped set is only the start.
+    /// point from New-PgRestorePoint. With -Latest or another target, a piped set is only the starting point.
     /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = "Object", ValueFromPipeline = true)]
     [Deserialized(typeof(PgBackRestBackup), typeof(PgRecoveryWindow), typeof(PgRestorePoint))]
     public virtual PSObject? InputObject { get; set; }
 
-    /// <summary>Leaves the target itself out: the recovery stops just before it.</summary>
+    /// <summary>Excludes the target itself: the recovery stops just before it.</summary>
     [Parameter(ParameterSetName = "Time")]
     [Parameter(ParameterSetName = "Lsn")]
     [Parameter(ParameterSetName = "Xid")]

@@ -9,8 +9,9 @@ namespace ZabbixDR.Pipeline.Cmdlets;
 public abstract class StatusCmdlet : DeploymentCmdlet
 {
     /// <summary>
-    /// Maximum time to wait for all answers together, such as 10s; up to 49d. Default: 3.5 seconds. If a host is on but
-    /// answers later, its open questions get 15 seconds more. Both defaults grow with access.connectTimeout.
+    /// Maximum time to wait for all answers together, such as 10s; up to 49d. Default: 3.5 seconds. If a host is
+    /// running but answers late, its pending queries get another 15 seconds. Both defaults grow with
+    /// access.connectTimeout.
     /// </summary>
     [Parameter]
     [Duration(IsLimit = true)]

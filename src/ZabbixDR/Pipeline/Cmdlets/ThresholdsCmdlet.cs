@@ -20,8 +20,8 @@ public abstract class ThresholdsCmdlet : DeploymentCmdlet
     public TimeSpan MaxFullBackupAge { get; set; } = CheckThresholds.DefaultFullBackupAge;
 
     /// <summary>
-    /// Maximum time since WAL was last archived: this much is lost with the primary. Default: 5 minutes, which suits an
-    /// archive_timeout of 1 minute.
+    /// Maximum time since WAL was last archived: this much is lost if the primary is lost. Default: 5 minutes, which
+    /// suits an archive_timeout of 1 minute.
     /// </summary>
     [Parameter]
     [Duration]
@@ -52,7 +52,8 @@ public abstract class ThresholdsCmdlet : DeploymentCmdlet
     public TimeSpan MinCertificateValidity { get; set; } = CheckThresholds.DefaultCertificateValidity;
 
     /// <summary>
-    /// Maximum time for one check, such as 2m; up to 49d. A longer check is an Error. Default: 1 minute.
+    /// Maximum time for one check, such as 2m; up to 49d. A check that times out is reported as Error. Default: 1
+    /// minute.
     /// </summary>
     [Parameter]
     [Alias("TimeLimit")]
