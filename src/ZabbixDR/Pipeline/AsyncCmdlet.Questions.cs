@@ -10,15 +10,15 @@ namespace ZabbixDR.Pipeline;
 // The questions before a change, and the permit that a yes gives.
 public abstract partial class AsyncCmdlet
 {
-    private const string NoScreen = "nobody can be asked in this session";
+    private const string NoScreen = "this session cannot prompt for confirmation";
 
     // Those of ShouldProcess, in its order: a host that answers by key or by index notices no difference.
     private static readonly ChoiceDescription[] s_choices =
     [
         new("&Yes", "Do it."),
-        new("Yes to &All", "Do it, and what else this command would ask about before it begins."),
+        new("Yes to &All", "Do it, and everything else that this command would ask about before it begins."),
         new("&No", "Skip it."),
-        new("No to A&ll", "Skip it, and all that follows."),
+        new("No to A&ll", "Skip it, and everything that follows."),
         new("&Suspend", "Go to the command prompt. Type exit to come back."),
     ];
 
@@ -177,6 +177,6 @@ public abstract partial class AsyncCmdlet
             null,
             "Asking for confirmation",
             reason,
-            $"Nothing was changed. Check with -WhatIf what would be done, then run the command with {answer}.",
+            $"Nothing was changed. Use -WhatIf to see what would be done, then run the command with {answer}.",
             cause);
 }

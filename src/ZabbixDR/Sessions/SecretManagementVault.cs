@@ -84,7 +84,7 @@ internal sealed class SecretManagementVault : ISecretVault
         $"the module {ModuleName} cannot be imported: {cause.Message}",
         $"Install-Module {ModuleName}, Microsoft.PowerShell.SecretStore; "
         + "Register-SecretVault SecretStore -ModuleName Microsoft.PowerShell.SecretStore -DefaultVault; "
-        + "or name another place for the secret in the topology file (env:NAME, file:PATH).",
+        + "or name another location for the secret in the topology file (env:NAME, file:PATH).",
         cause);
 
     /// <error>Get-Secret failed.</error>
@@ -104,5 +104,5 @@ internal sealed class SecretManagementVault : ISecretVault
         null,
         $"Reading {purpose} from {reference}",
         "Get-Secret returned no text, or an empty one",
-        $"Store it as one secret text: Set-Secret {reference.Name}.");
+        $"Store it as a single secret string: Set-Secret {reference.Name}.");
 }

@@ -58,7 +58,7 @@ public sealed class WalArchivingTests(LabFixture fixture) : IAsyncLifetime
         var configured = await PatroniAsync("show-config");
         var earlier = fixture.Session.Shown.Count;
         var notice = Assert.Single(fixture.Session.Run("Enable-PgWalArchiving -Restart -WhatIf 6>&1").Require().Output);
-        Assert.StartsWith("This replaces the present archive_command.", notice.ToString(), StringComparison.Ordinal);
+        Assert.StartsWith("This replaces the current archive_command.", notice.ToString(), StringComparison.Ordinal);
         var shown = string.Join('\n', fixture.Session.Shown.Skip(earlier));
         Assert.Contains("postgresql.parameters.archive_mode: (not set) → on", shown, StringComparison.Ordinal);
         Assert.Equal(configured, await PatroniAsync("show-config"));

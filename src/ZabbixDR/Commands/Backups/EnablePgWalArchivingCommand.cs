@@ -82,7 +82,7 @@ public sealed class EnablePgWalArchivingCommand : DeploymentCmdlet
         archiving.Warnings.ToList().ForEach(WriteWarning);
         if (archiving.IsDone)
         {
-            WriteVerbose($"WAL archiving of {archiving.Scope} is set up already. Nothing is changed.");
+            WriteVerbose($"WAL archiving of {archiving.Scope} is already set up. Nothing was changed.");
             Report(await archiving.ReportAsync(cancellation));
             return;
         }
@@ -90,17 +90,17 @@ public sealed class EnablePgWalArchivingCommand : DeploymentCmdlet
         // A script may replace the command on purpose. A warning would end it if it stops at warnings.
         if (archiving.ReplacesOtherArchiver)
         {
-            Say("This replaces the present archive_command. If it feeds another backup tool or stanza, that one gets "
-                + "no more WAL.");
+            Say("This replaces the current archive_command. If it feeds another backup tool or stanza, that one will "
+                + "no longer receive WAL.");
         }
 
-        var title = $"Turn WAL archiving on in {archiving.Scope}";
+        var title = $"Turn on WAL archiving in {archiving.Scope}";
         if (AskToChange(archiving.Describe(), "Change this?", title) is not { } permit)
         {
             return;
         }
 
-        using var progress = Progress($"Turning WAL archiving on in {archiving.Scope}");
+        using var progress = Progress($"Turning on WAL archiving in {archiving.Scope}");
         Report(await archiving.RunAsync(permit, progress, cancellation));
     }
 

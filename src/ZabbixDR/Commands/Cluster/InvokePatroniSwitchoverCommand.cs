@@ -58,7 +58,7 @@ public sealed class InvokePatroniSwitchoverCommand : DeploymentCmdlet
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
         var switchover = await SwitchPatroniOver.PrepareAsync(Deployment, Candidate, cancellation);
-        const string Action = "Switch over: no server accepts writes for some seconds";
+        const string Action = "Switch over: no server accepts writes for a few seconds";
         if (AskToChange($"{switchover.Leader} → {switchover.Candidate}", Action) is not { } permit)
         {
             return;

@@ -95,7 +95,7 @@ public sealed class ResetPatroniMemberCommand : DeploymentCmdlet
         var reset = ResetPatroniMember.Of(Deployment, await Deployment.Patroni.GetClusterAsync(cancellation), member);
         if (await ResetGuard.RequireAsync(Deployment, reset, DiscardWal, cancellation) is { } wal)
         {
-            WriteWarning($"Only {member} has {wal}. The rebuild deletes that.");
+            WriteWarning($"Only {member} has {wal}. The rebuild deletes this WAL.");
         }
 
         if (await WalLink.FindWarningAsync(Deployment.Topology, reset.Node, cancellation) is { } link)

@@ -90,7 +90,7 @@ public sealed class SetPatroniConfigurationCommand : PatroniClusterCmdlet
         var change = await ConfigurePatroni.PrepareAsync(Deployment, Wished(), cancellation);
         if (change.Changes.Count == 0)
         {
-            Say($"Nothing changes: {change.Found.Scope} has these settings already.");
+            Say($"Nothing changes: {change.Found.Scope} already has these settings.");
             WriteObject(change.Found);
             return;
         }

@@ -36,7 +36,7 @@ public sealed class GetDrRecoveryObjectiveCommand : DeploymentCmdlet
         WriteObject(await ReadObjectives.RunAsync(Deployment, cancellation), enumerateCollection: true);
         if (Deployment.Topology.Objectives.Count == 0)
         {
-            Say("The topology file has no objectives. Get-Help Get-DrRecoveryObjective has values to start from.");
+            Say("The topology file has no objectives. Get-Help Get-DrRecoveryObjective suggests starting values.");
         }
     }
 }

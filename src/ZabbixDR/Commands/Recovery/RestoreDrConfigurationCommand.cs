@@ -138,7 +138,7 @@ public sealed class RestoreDrConfigurationCommand : RunCmdlet
         else if (found.Failures.Count == 0)
         {
             var paths = string.Join(", ", archives.Select(archive => archive.Path));
-            Say($"Nothing to restore: the nodes have these files as in {paths}.");
+            Say($"Nothing to restore: these files on the nodes already match {paths}.");
         }
     }
 

@@ -49,7 +49,7 @@ namespace ZabbixDR.Commands.Recovery;
 [OutputType(typeof(ZabbixHistoryRestore))]
 public sealed class RestoreZabbixHistoryCommand : DeploymentCmdlet
 {
-    private const string Title = "Carry history";
+    private const string Title = "Copy history";
 
     private IReadOnlyList<PgKeptData>? _kept;
 

@@ -92,7 +92,7 @@ public sealed class UndoZabbixChangeCommand : ZabbixUndoCmdlet
     /// <inheritdoc/>
     protected override string EmptyPipelineNotice =>
         "The pipeline has no transaction, so nothing was undone. Find-PgRecoveryTarget lists updates only with -All, "
-        + "and the last minutes only with -ArchiveWal.";
+        + "and the last few minutes only with -ArchiveWal.";
 
     /// <inheritdoc/>
     protected override Task ProcessAsync(CancellationToken cancellation)

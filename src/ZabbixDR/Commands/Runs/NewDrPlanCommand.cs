@@ -102,5 +102,5 @@ public sealed class NewDrPlanCommand : PlanParametersCmdlet
         null,
         "Planning the commands in braces",
         count == 0 ? "they made no plan" : $"they made {count} plans, and New-DrPlan makes one",
-        "Use one recovery command. If it has nothing to do, or misses a file from a node, it says so with -WhatIf.");
+        "Use one recovery command. With -WhatIf, it reports if it has nothing to do or needs a file from a node.");
 }

@@ -49,7 +49,7 @@ public sealed class RemoveDrLockCommand : DeploymentCmdlet
         var node = Deployment.Nodes.Get(Node);
         if (Lease)
         {
-            WriteWarning("This version takes no lease in etcd. That of an earlier one expires 30 s after its run.");
+            WriteWarning("This version takes no etcd lease. An earlier version's lease expires 30 s after its run.");
             return;
         }
 

@@ -46,7 +46,7 @@ public sealed class StopDrRunCommand : DeploymentCmdlet
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
         var run = await AbandonRun.FindAsync(Deployment, Id, cancellation);
-        if (AskToChange(run.Effect, "End the run?", $"End run {run.Id} for good") is not { } permit)
+        if (AskToChange(run.Effect, "Abandon the run?", $"Permanently abandon run {run.Id}") is not { } permit)
         {
             return;
         }
@@ -57,7 +57,7 @@ public sealed class StopDrRunCommand : DeploymentCmdlet
             WriteObject(abandoned);
         }
 
-        const string Next = "Follow Get-DrScenario. Then Test-DrReadiness shows what the run has not done any more.";
+        const string Next = "Follow Get-DrScenario. Then Test-DrReadiness shows the work that the run left unfinished.";
         SayLast(string.Join('\n', [.. run.Left, Next]));
     }
 }

@@ -121,7 +121,7 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
         WriteHostWarnings();
         if (Deployment.Topology.Monitoring is null && _installed.Exists(job => job.Job == DrScheduledJob.Readiness))
         {
-            Say("To be told of a failed job, run Install-DrMonitoring once, or set monitoring.hook in the topology.");
+            Say("For alerts on failed jobs, run Install-DrMonitoring once, or set monitoring.hook in the topology.");
         }
     }
 
@@ -143,14 +143,14 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
         var list = string.Join(", ", replaced);
         if (!RetireCronJob)
         {
-            AddHostWarnings(name, $"{name}: cron does what the schedule does: {list}. "
+            AddHostWarnings(name, $"{name}: these cron jobs duplicate the schedule: {list}. "
                 + "Install-DrSchedule -RetireCronJob turns these lines off, and keeps a copy.");
         }
         else if (AskToChange(name, $"Retire {list}, with a copy in {HostCron.Copies}") is { } permit)
         {
             await cron.RetireAsync(replaced, permit, cancellation);
             SayArchiveIsOutdated();
-            Say($"{name}: retired {list}. The files as they were are in {HostCron.Copies}.");
+            Say($"{name}: retired {list}. The original files are in {HostCron.Copies}.");
         }
     }
 }

@@ -81,7 +81,7 @@ public abstract class DeploymentCmdlet : AsyncCmdlet
         if (!_isArchiveOutdated && Deployment.Configuration.HasAny())
         {
             _isArchiveOutdated = true;
-            SayLast($"The configuration archive lacks this change. {advice}");
+            SayLast($"The configuration archive does not include this change. {advice}");
         }
     }
 

@@ -185,5 +185,5 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
         "Reading the recovery target",
         "the piped object names neither a target nor a backup set",
         "Nothing was changed. Pipe the result of Get-PgBackRestBackup, Find-PgRecoveryTarget or "
-        + "Test-PgRecoveryTarget. A window or a restore point is a target itself: give no other with it.");
+        + "Test-PgRecoveryTarget. A window or a restore point is a target itself: do not add another one.");
 }

@@ -67,7 +67,7 @@ public abstract class RunCmdlet : ArchiveCmdlet
 
         if (result is null)
         {
-            Say("The run is undone. The service runs as before.");
+            Say("The run was rolled back. The service runs as before.");
             return false;
         }
 

@@ -24,7 +24,7 @@ internal static class TasksAfterRun
     {
         if (plan.Request is PointInTimeRequest { LeaveZabbixStopped: true })
         {
-            yield return "Zabbix is stopped, and nothing is monitored. Install the version that fits the recovered "
+            yield return "Zabbix is stopped, and nothing is monitored. Install the version that matches the recovered "
                 + "data, and start the Zabbix servers.";
         }
 

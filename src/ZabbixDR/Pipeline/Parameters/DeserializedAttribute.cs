@@ -40,7 +40,7 @@ public sealed class DeserializedAttribute : ArgumentTransformationAttribute
     };
 
     private ArgumentTransformationMetadataException Declined() =>
-        PipedObject.Declined($"The object is no {string.Join(" and no ", Types.Select(type => type.Name))}.");
+        PipedObject.Declined($"The object is not a {string.Join(" or a ", Types.Select(type => type.Name))}.");
 
     private static object? Base(object? value) => PipedObject.Base(value);
 

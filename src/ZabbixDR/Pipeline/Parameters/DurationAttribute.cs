@@ -33,7 +33,7 @@ public sealed class DurationAttribute : ArgumentTransformationAttribute
         return duration.Ticks switch
         {
             < 0 => throw Refused(duration, "is negative. Use a duration such as 30s, 15m, 4h or 7d"),
-            0 when IsLimit => throw Refused(duration, "leaves no time. Use a duration such as 30s, 15m or 4h"),
+            0 when IsLimit => throw Refused(duration, "is too short. Use a duration such as 30s, 15m or 4h"),
             _ when IsLimit && duration > s_longestLimit => throw Refused(duration, "is too long. The maximum is 49d"),
             _ => duration,
         };

@@ -8,7 +8,7 @@ namespace ZabbixDR.Pipeline.Parameters;
 internal static class FirstNode
 {
     private const string Node = "Address of a server that runs PostgreSQL";
-    private const string Login = "Login user there (empty: as ssh does)";
+    private const string Login = "Login user there (empty: the ssh default)";
 
     /// <summary>Returns the address and the login user.</summary>
     /// <param name="host">The session's host.</param>
@@ -45,7 +45,7 @@ internal static class FirstNode
         DrErrorKind.InvalidInput,
         null,
         "Creating the topology file",
-        "it is not known where the deployment is",
+        "the location of the deployment is not known",
         "Name a server that runs PostgreSQL, and the login user: "
         + "New-DrTopology ./zabbixdr.yaml -FromNode 10.1.0.11 -User zabbixdr. "
         + "If no server runs yet, describe each with -Node: Get-Help New-DrTopology -Examples.");

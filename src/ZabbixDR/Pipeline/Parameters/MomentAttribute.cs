@@ -22,7 +22,7 @@ public sealed class MomentAttribute : ArgumentTransformationAttribute
             // The text of its copy from a job has the offset.
             _ when PSObject.AsPSObject(inputData).OriginalType() == typeof(DateTimeOffset).FullName => inputData,
             _ => throw PipedObject.Declined(
-                $"A {given.GetType().Name} is not a time. Give a date, or a text such as '2026-03-14 02:40:00+00'."),
+                $"A {given.GetType().Name} is not a time. Give a date, or a string such as '2026-03-14 02:40:00+00'."),
         };
     }
 }

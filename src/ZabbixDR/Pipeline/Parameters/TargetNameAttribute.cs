@@ -124,7 +124,7 @@ public sealed class TargetNameAttribute : ArgumentTransformationAttribute
         }
 
         var accepted = objects.Select(one => one.Split('.')).Select(
-            one => one[0] == "*" ? $"any of this module with a {one[1]}" : one[0]).Distinct();
+            one => one[0] == "*" ? $"any type of this module with a {one[1]}" : one[0]).Distinct();
         var message = $"An object of type {type} does not name {inWords}. "
             + $"Give a name, or an object of one of these types: {string.Join(", ", accepted)}.";
         throw LeavesOthers ? PipedObject.Declined(message) : new ArgumentTransformationMetadataException(message);

@@ -131,7 +131,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
     [Trait("Category", "Campaign")]
     public async Task A_saved_plan_and_a_resumed_run_clean_up_after_a_no()
     {
-        const string Undone = "The run is undone. The service runs as before.";
+        const string Undone = "The run was rolled back. The service runs as before.";
         var started = await Lab.QueryAsync(Leader, "zabbix", "SELECT pg_postmaster_start_time()");
         var invoke = $"New-DrPlan {{ Restore-PgPointInTime '{await LoseAsync():O}' }} | Invoke-DrPlan";
 

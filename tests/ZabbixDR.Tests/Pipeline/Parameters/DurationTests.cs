@@ -23,7 +23,7 @@ public sealed class DurationTests
     [InlineData("30", "'30' is not a duration: it has no unit")]
     [InlineData("1,5h", "is not a duration")]
     [InlineData("1:2:3:4:5", "'1:2:3:4:5' is not a duration")]
-    [InlineData("0s", "00:00:00 leaves no time")]
+    [InlineData("0s", "00:00:00 is too short")]
     [InlineData("'-0:1'", "it is negative")]
     [InlineData("([TimeSpan]'-0:1')", "-00:01:00 is negative")]
     [InlineData("50d", "50.00:00:00 is too long")]

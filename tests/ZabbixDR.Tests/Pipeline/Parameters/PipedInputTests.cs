@@ -37,7 +37,7 @@ public sealed class PipedInputTests
     [Theory]
     [InlineData("[IO.DirectoryInfo]'/here-1' | Get-DrNode", "belongs to a node, not this DirectoryInfo")]
     [InlineData("[pscustomobject]@{ Colour = 'red' } | Get-DrNode", "takes the name of a node")]
-    [InlineData("[ZabbixDR.DrConfigurationBackup]@{ Path = '/x' } | Get-DrSchedule", "any of this module with a Node")]
+    [InlineData("[ZabbixDR.DrConfigurationBackup]@{ Path = '/x' } | Get-DrSchedule", "of this module with a Node")]
     [InlineData(
         "$bag = [pscustomobject]@{ Name = 'here-1' }; "
             + "$bag.PSObject.TypeNames.Insert(0, 'Selected.System.IO.DirectoryInfo'); $bag | Get-DrNode",
