@@ -115,9 +115,10 @@
     )
     PrivateData            = @{
         PSData = @{
-            Tags = @(
+            Tags         = @(
                 'PSEdition_Core', 'Linux', 'Zabbix', 'PostgreSQL', 'Patroni', 'pgBackRest', 'etcd', 'Backup', 'Recovery'
             )
+            ReleaseNotes = 'Initialize-DrDeployment sets up the backups with one command. Zabbix on a single PostgreSQL server is supported. Backups can be kept beyond the retention. The search for a mistake is faster, and an undo checks the disk space first. CHANGELOG.md lists all changes, and guide/upgrading.md in the manual those that scripts can notice.'
         }
     }
 }

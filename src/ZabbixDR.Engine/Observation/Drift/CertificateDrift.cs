@@ -16,13 +16,13 @@ internal static class CertificateDrift
             .Max(one => one.NotAfter.ToUniversalTime());
         if (end < state.At)
         {
-            yield return Unusable(Sides.TopologyAndArchive, "valid", $"expired on {end:u}");
+            yield return Unusable(Sides.TopologyAndArchive, "valid", $"has expired on {end:u}");
         }
 
         if (file.Stated is { } stated && !file.Fits(stated))
         {
             yield return Unusable(
-                Sides.TopologyAndArchive, stated.Text, $"does not match the topology's etcd.caFile ({stated.Text})");
+                Sides.TopologyAndArchive, stated.Text, $"does not fit the topology's etcd.caFile ({stated.Text})");
         }
 
         var others = state.Descriptions.Hosts.SelectMany(host => host.Certificates, (host, File) => (host.Name, File))
@@ -30,7 +30,7 @@ internal static class CertificateDrift
         if (others is [var (name, first), ..] && !others.Exists(other => file.Fits(other.File)))
         {
             yield return Unusable(
-                Sides.ClusterAndArchive, first.Text, $"does not match {first.Name} on {name} ({first.Text})");
+                Sides.ClusterAndArchive, first.Text, $"does not fit {first.Name} on {name} ({first.Text})");
         }
 
         Difference Unusable(Sides sides, string expected, string reason) =>
