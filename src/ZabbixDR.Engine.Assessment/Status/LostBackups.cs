@@ -87,6 +87,10 @@ internal static class LostBackups
         {
             // The archive_command of another tool fills the disk too, if it fails.
             { IsFailing: false } when state.Topology.PgBackRest is null => null,
+            { ArchiveMode: PgArchiveMode.Off } when failure is { Kind: DrErrorKind.NotFound } => Of(
+                "There are no backups: archive_mode is off, and pgBackRest is not set up",
+                "Choose the storage for -Repository, and a time for a restart of PostgreSQL.",
+                new CmdletCall("Initialize-DrDeployment")),
             { ArchiveMode: PgArchiveMode.Off } => Of(
                 "WAL is not archived: archive_mode is off",
                 "Choose a time for a restart of PostgreSQL.",

@@ -54,7 +54,7 @@ internal sealed class ServerState
     {
         PostgresErrors.NotRunningId => new(null, isStopped: true, "is stopped", failure),
         PostgresErrors.NotAcceptingId =>
-            new(null, isStopped: false, $"is not accepting connections yet ({failure.Finding})", failure),
+            new(null, isStopped: false, $"accepts no connection yet ({failure.Finding})", failure),
         _ => new(null, isStopped: false, "", failure, isUnknown: true),
     };
 

@@ -26,11 +26,7 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
             withoutStanza ??= text;
         }
 
-        found.Warn("pgbackrest", "No server has a stanza of pgBackRest, so no backup is known. The section pgbackrest "
-            + "is a proposal: set its repository to storage that all PostgreSQL nodes share, and add a retention. Then "
-            + "run Install-PgBackRestConfiguration, Initialize-PgBackRestStanza -SkipCheck, Enable-PgWalArchiving "
-            + "-Restart -Switchover and Invoke-PgBackRestBackup Full. If another tool takes your backups, "
-            + "remove the section.");
+        Propose("No server has a stanza of pgBackRest", "storage that all PostgreSQL nodes share");
         return await OfAsync(withoutStanza ?? "", cancellation).ConfigureAwait(false);
     }
 
@@ -55,11 +51,7 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
         const string Usual = DraftDefaults.SingleServer;
         var stanza = all.Stanzas.Contains(Usual) ? $"{Usual}-{postgres.Port}" : Usual;
         var proposal = await OfAsync(text, cancellation, stanza).ConfigureAwait(false);
-        found.Warn("pgbackrest", "pgBackRest has no stanza for this server, so no backup is known. The section "
-            + $"pgbackrest is a proposal, with the repository {proposal.Repository.Path}. Backups on this host are "
-            + "lost with it: set the repository to storage elsewhere. Then run Install-PgBackRestConfiguration -Merge, "
-            + "Initialize-PgBackRestStanza -SkipCheck, Enable-PgWalArchiving -Restart and "
-            + "Invoke-PgBackRestBackup Full.");
+        Propose("pgBackRest has no stanza for this server", "storage on another machine");
 
         // Without a retention, the backups and their WAL grow until the disk is full.
         return proposal is { OtherRepositories: [], Repository.Number: 1, RetentionFull: null, RetentionDays: null }
@@ -104,6 +96,15 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
             RetentionDiff = first.RetentionDiff,
             CipherPass = first.CipherPass,
         };
+    }
+
+    // The comment in the file must still be true after the set-up.
+    private void Propose(string finding, string storage)
+    {
+        found.Warn("pgbackrest", $"{finding}, so no backup is known. To set up backups, run Connect-DrDeployment, "
+            + $"and then Initialize-DrDeployment -Repository with {storage}. If another tool takes your backups, "
+            + "remove the section pgbackrest from the file.");
+        found.Notes["pgbackrest"] = "Initialize-DrDeployment sets up pgBackRest with these settings.";
     }
 
     private bool IsOwn(PgBackRestFile file, string stanza) =>

@@ -47,6 +47,6 @@ internal static class DraftDefaults
     public static Dictionary<string, string> Notes() => new(StringComparer.Ordinal)
     {
         ["etcd.snapshots"] = "Create this folder before the first snapshot. Copy its content to both sites.",
-        ["configuration"] = "Archives contain private keys: set key to encrypt them.",
+        ["configuration"] = "Archives contain private keys. They are encrypted if key is set.",
     };
 }

@@ -49,15 +49,11 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>Follows docs/guide/getting-started.md.</summary>
+    /// <summary>Adopts a deployment that pgBackRest already backs up, step by step.</summary>
     /// <param name="addition">What the operator appends to the discovered topology file.</param>
     protected async Task<DrTopology> AdoptAsync(string addition = "")
     {
-        var found = Assert.Single(Run(Discovery).As<DrTopology>());
-        Supply(found.Etcd!.Password, "etcd-root-password");
-        Supply(found.Patroni!.RestPassword, "patroni-rest-password");
-        Supply(found.PgBackRest!.CipherPass, "pgbackrest-cipher-pass");
-
+        var found = Discover();
         ChangeTopology(text => text + addition);
         RequireNoFailure("Test-DrTopology");
         Run("Enable-PgWalArchiving; Invoke-PgBackRestBackup Full; Save-EtcdSnapshot; Backup-DrConfiguration");
@@ -65,6 +61,36 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
         Run("Invoke-PgRestoreDrill");
         Assert.Equal(CheckStatus.Pass, Assert.Single(Run("Test-DrReadiness recovery.drill").As<DrCheck>()).Status);
         await RequireServiceAsync();
+        return found;
+    }
+
+    /// <summary>Runs Initialize-DrDeployment until the deployment is ready, and then removes its schedule.</summary>
+    protected async Task ProtectAsync(string arguments)
+    {
+        // These jobs would be installed on the machine that runs the tests.
+        const string Jobs = "schedule: { etcd-snapshot: never, configuration: never, readiness: never }\n";
+        ChangeTopology(text => text + Jobs);
+        var comments = File.ReadLines(TopologyFile).Where(line => line.Contains('#')).ToList();
+
+        var summary = Assert.Single(Run($"Initialize-DrDeployment {arguments}").As<DrReadinessSummary>());
+
+        Assert.True(summary.IsReady, string.Join('\n', summary.Failed));
+        Assert.Equal(comments, File.ReadLines(TopologyFile).Where(line => line.Contains('#')));
+        Assert.All(Run("Get-DrConfigurationBackup").As<DrConfigurationBackup>(), one => Assert.True(one.IsEncrypted));
+        Assert.Contains("already set up", Preview($"Initialize-DrDeployment {arguments}"), StringComparison.Ordinal);
+
+        // A job that starts during a later disaster would make the test depend on the time of day.
+        Run("Uninstall-DrSchedule");
+        await RequireServiceAsync();
+    }
+
+    /// <summary>Writes the topology file, and supplies the secrets that it names.</summary>
+    protected DrTopology Discover()
+    {
+        var found = Assert.Single(Run(Discovery).As<DrTopology>());
+        Supply(found.Etcd?.Password, "etcd-root-password");
+        Supply(found.Patroni?.RestPassword, "patroni-rest-password");
+        Supply(found.PgBackRest!.CipherPass, "pgbackrest-cipher-pass");
         return found;
 
         void Supply(SecretReference? place, string secret)
@@ -220,7 +246,7 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
     // A user's hourly job has run before any disaster, so each recovery must work with what the checks leave behind.
     protected void RunReadiness() => RequireNoFailure("Test-DrReadiness | Where-Object Id -eq zabbix.database-path");
 
-    /// <summary>Turns on the copies in the repository, as getting-started.md does.</summary>
+    /// <summary>Turns on the copies in the repository.</summary>
     protected void KeepCopiesInRepository()
     {
         ChangeTopology(RepositoryOnly.TurnOn);
@@ -231,6 +257,8 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
     /// <summary>Deletes the topology, its secrets, the archives and the journals, and brings them back.</summary>
     protected void LoseManagementHost(string repository)
     {
+        var key = Assert.Single(Run($"Get-DrTopology {TopologyFile}").As<DrTopology>()).Configuration!.Key!.Name;
+        RepositoryOnly.Keep(key);
         Directory.Delete(_folder, recursive: true);
         var host = Assert.Single(Run(RepositoryOnly.Command(Lab, _folder, repository)).As<DrManagementHost>());
         Assert.Equal(TopologyFile, host.Path);

@@ -87,7 +87,7 @@ public sealed class SecondYearChainTests(LabFixture fixture) : RecoveryChain(fix
 
         RunReadiness();
         await Lab.ReplaceAsync("A");
-        FollowAdvice("Restore-DrSite A", "replication password", "DBPassword", "does not match the CA");
+        FollowAdvice("Restore-DrSite A", "replication password", "DBPassword", "does not fit the CA");
         await Task.WhenAll(Lab.Hosts.Where(host => host.Site == "A").Select(host => RenewAsync(host, authority)));
         Run("Restore-DrSite A");
 

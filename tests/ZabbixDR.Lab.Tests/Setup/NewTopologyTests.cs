@@ -234,48 +234,6 @@ public sealed class NewTopologyTests : IDisposable
         Assert.Contains("name: zabbix", File.ReadAllText(_path), StringComparison.Ordinal);
     }
 
-    [Fact]
-    [Trait("Category", "Campaign")]
-    [Trait(TestRun.GenerationTrait, "plain")]
-    public async Task Without_a_configuration_of_pgBackRest_the_proposed_section_leads_to_a_first_backup()
-    {
-        var lab = _fixture.Lab;
-        try
-        {
-            _fixture.Session.Run("Set-PatroniConfiguration -Parameter @{ archive_command = 'true' } -Confirm:$false")
-                .Require();
-            foreach (var host in lab.Plan.WithRole(LabPlan.PostgresRole))
-            {
-                await lab.ExecCheckedAsync(
-                    host.Name, "sh", "-ec", "rm -r /etc/pgbackrest*; install -d -o postgres /mnt/backup/first");
-            }
-
-            var run = FromNode("10.77.1.21").Require();
-            File.Copy(Path.Combine(lab.OperatorFolder, "etcd-root-password"), Found(run).Etcd!.Password!.Name);
-            File.WriteAllText(
-                _path,
-                File.ReadAllText(_path).Replace("/var/lib/pgbackrest", "/mnt/backup/first", StringComparison.Ordinal));
-            var checks = _fixture.Session.Run(
-                """
-                param($t)
-                Test-DrReadiness backup.exists -Topology $t
-                $null = Install-PgBackRestConfiguration -Topology $t -Confirm:$false
-                $null = Initialize-PgBackRestStanza -SkipCheck -Topology $t -Confirm:$false
-                $null = Enable-PgWalArchiving -Restart -Switchover -Topology $t -Confirm:$false
-                $null = Invoke-PgBackRestBackup Full -Topology $t -Confirm:$false
-                Test-DrReadiness backup.exists -Topology $t
-                """,
-                _path).Require().As<DrCheck>();
-
-            Assert.Contains(run.Warnings, text => text.Contains("no backup is known", StringComparison.Ordinal));
-            Assert.Equal([CheckStatus.Fail, CheckStatus.Pass], checks.Select(check => check.Status));
-        }
-        finally
-        {
-            await lab.ResetAsync();
-        }
-    }
-
     // Beside it are the verbose lines.
     private static DrTopology Found(ScriptRun run) =>
         Assert.Single(run.Output.Select(item => item.BaseObject).OfType<DrTopology>());

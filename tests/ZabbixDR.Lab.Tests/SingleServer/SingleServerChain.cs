@@ -13,18 +13,11 @@ public abstract class SingleServerChain(LabFixture fixture) : RecoveryChain(fixt
     /// <summary>The unit that runs PostgreSQL.</summary>
     protected string Unit => SingleServerSetup.UnitOf(Lab.Plan.Generation);
 
-    /// <summary>Discovers the server, and follows the advice of the discovery up to the first backups.</summary>
-    /// <param name="addition">What the operator appends to the discovered topology file.</param>
-    protected async Task<DrTopology> AdoptServerAsync(string addition = "")
+    /// <summary>Discovers the server, connects, and protects it.</summary>
+    protected async Task<DrTopology> AdoptServerAsync()
     {
-        var run = Run(Discovery);
-        var advice = Assert.Single(run.Warnings).Split("Then run ")[1].TrimEnd('.');
-        ChangeTopology(text => text.Replace(
-            "    path: /var/lib/pgbackrest\n", "    path: /mnt/backup/pgbackrest\n    site: external\n") + addition);
-        Run(advice.Replace(", ", "; ").Replace(" and ", "; "));
-        RequireNoFailure("Test-DrTopology");
-        Run("Backup-DrConfiguration");
-        await RequireServiceAsync();
+        Discover();
+        await ProtectAsync("/mnt/backup/pgbackrest -RepositorySite external");
         return Assert.Single(Run("Get-DrTopology").As<DrTopology>());
     }
 

@@ -15,7 +15,7 @@ public sealed class SingleServerChainTests(LabFixture fixture) : SingleServerReb
     [Fact]
     public async Task A_server_without_backups_is_protected_recovered_and_rebuilt()
     {
-        await ProtectAsync();
+        await AdoptServerAsync();
         await RestoreDeletedHostAsync();
         await RecoverWithCurrentSettingsAsync();
         await RecoverDamagedDataAsync("");
@@ -27,8 +27,7 @@ public sealed class SingleServerChainTests(LabFixture fixture) : SingleServerReb
     [Trait(TestMethod.MinutesTrait, "10")]
     public async Task Each_recovery_runs_unaided_and_every_confirmed_row_is_accounted_for()
     {
-        await ProtectAsync();
-        Assert.True(Assert.Single(Run("Invoke-PgRestoreDrill").As<PgRestoreDrill>()).Passed);
+        await AdoptServerAsync();
         await RefuseManagedServerAsync();
         await RestoreDeletedHostAsync();
         await RestoreDroppedTableAsync();
@@ -41,14 +40,6 @@ public sealed class SingleServerChainTests(LabFixture fixture) : SingleServerReb
         await RecoverUnarchivedTimelineAsync();
         await RebuildOnDamagedHostAsync();
         await RebuildOnNewHostAsync();
-    }
-
-    private async Task ProtectAsync()
-    {
-        BeginBackups();
-        Run("Backup-DrConfiguration");
-        await RequireServiceAsync();
-        RequireNoFailure("Test-DrReadiness");
     }
 
     private async Task RefuseManagedServerAsync()

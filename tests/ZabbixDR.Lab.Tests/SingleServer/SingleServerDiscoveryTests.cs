@@ -8,10 +8,23 @@ public sealed class SingleServerDiscoveryTests(LabFixture fixture) : SingleServe
     private LabHost ZabbixHost => Lab.Plan.WithRole(LabPlan.ZabbixRole).Single();
 
     [Fact]
-    public async Task The_advice_of_a_discovery_leads_to_a_backup_whose_stanza_the_next_one_finds()
+    [Trait("Category", "Campaign")]
+    public async Task A_failed_set_up_is_continued_and_the_next_discovery_finds_its_stanza()
     {
-        var adopted = await AdoptServerAsync();
+        Discover();
+        ChangeTopology(text => text);
+        Refuse("Initialize-DrDeployment", "RepositoryRequired");
+        await ShellAsync("install -d -m 755 /mnt/backup/of-root");
+        Refuse("Initialize-DrDeployment /mnt/backup/of-root", "InitializationStopped", "Initialize-PgBackRestStanza");
+        var key = Path.Combine(Path.GetDirectoryName(TopologyFile)!, "secrets", "BACKUP_ENCRYPTION_KEY");
+        var passphrase = await File.ReadAllTextAsync(key);
 
+        await ProtectAsync("/mnt/backup/pgbackrest -RepositorySite external");
+
+        Assert.Equal(passphrase, await File.ReadAllTextAsync(key));
+        Assert.Equal("Salted__", await ShellAsync("head -c 8 /mnt/backup/pgbackrest/backup/zabbix/backup.info"));
+        Refuse("Initialize-DrDeployment /mnt/backup/of-root", "RepositoryInUse", "/mnt/backup/pgbackrest");
+        var adopted = Assert.Single(Run("Get-DrTopology").As<DrTopology>());
         Assert.Equal((Unit, Lab.HostPaths.PostgresData), (adopted.Postgres!.Unit, adopted.Postgres.DataDirectory));
         foreach (var host in Lab.Hosts)
         {

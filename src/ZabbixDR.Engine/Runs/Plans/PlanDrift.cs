@@ -45,8 +45,8 @@ internal static partial class PlanDrift
 
     private static IEnumerable<string> Observations(DrPlan planned, DrPlan found)
     {
-        var before = planned.Observed.ToLookup(fact => fact.Name, WithoutSize);
-        var now = found.Observed.ToLookup(fact => fact.Name, WithoutSize);
+        var before = planned.Observed.ToLookup(fact => fact.Name, Comparable);
+        var now = found.Observed.ToLookup(fact => fact.Name, Comparable);
         var names = before.Select(fact => fact.Key).Union(now.Select(fact => fact.Key));
         return names.SelectMany(name => Values(name, Text(before[name]), Text(now[name])));
 
@@ -55,8 +55,13 @@ internal static partial class PlanDrift
     }
 
     // Data in use grows while the operator reads the plan. The new plan has checked the disk space for it again.
-    private static string WithoutSize(DrObservation fact) =>
-        fact.Name is "primary" or "survivor" ? Size().Replace(fact.Value, "") : fact.Value;
+    // In place of a key that could not be read, a plan has the error, which each version may word differently.
+    private static string Comparable(DrObservation fact) => fact switch
+    {
+        { Name: "primary" or "survivor" } => Size().Replace(fact.Value, ""),
+        { Name: "Patroni's sync", Value: not ['{', ..] } => fact.Value.Split(':')[0],
+        _ => fact.Value,
+    };
 
     private static IEnumerable<string> Steps(DrPlan planned, DrPlan found)
     {

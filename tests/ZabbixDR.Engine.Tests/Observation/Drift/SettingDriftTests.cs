@@ -122,7 +122,7 @@ public sealed class SettingDriftTests
         var refusal = Refuse(await StateAsync(renewed, ["etcd-1"], s_old, B), RebuildAgreements.Joining);
 
         Assert.Matches(
-            "the certificate /pki/own.crt in the archive .* does not match the CA /pki/ca.crt on etcd-1", refusal);
+            "the certificate /pki/own.crt in the archive .* does not fit the CA /pki/ca.crt on etcd-1", refusal);
     }
 
     [Fact]

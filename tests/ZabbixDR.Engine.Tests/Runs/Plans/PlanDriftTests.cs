@@ -32,6 +32,15 @@ public sealed class PlanDriftTests
             longer with { Observed = [new("primary", "pg-siteA, 92 MiB")] }));
     }
 
+    [Theory]
+    [InlineData("unknown before etcd answers: it has no leader", 0)]
+    [InlineData("""{"leader":"pg-siteB"}""", 1)]
+    public void The_wording_of_an_error_is_no_fact(string now, int differences) => Assert.Equal(
+        differences,
+        PlanDrift.AcrossVersions(
+            Plan with { Observed = [new("Patroni's sync", "unknown before etcd answers: it knows no leader")] },
+            Plan with { Observed = [new("Patroni's sync", now)] }).Count);
+
     [Fact]
     public void Each_difference_is_named()
     {

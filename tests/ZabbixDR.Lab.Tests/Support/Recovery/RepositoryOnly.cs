@@ -13,6 +13,9 @@ internal static class RepositoryOnly
         return Regex.Replace(topology, "(?m)^configuration:.*", $"$0\n  key: file:{s_key}\n  inRepository: true");
     }
 
+    /// <summary>Takes the key off site.</summary>
+    public static void Keep(string key) => File.WriteAllText(s_key, File.ReadAllText(key));
+
     public static string Command(TwoSiteLab lab, string folder, string repository) =>
         $"Restore-DrManagementHost {folder} {lab.Plan.ConnectAddress(lab.Plan.FirstServer)} {repository} "
         + $"-Key file:{s_key} -User zabbixdr -IdentityFile {lab.OperatorFolder}/id_ed25519 "

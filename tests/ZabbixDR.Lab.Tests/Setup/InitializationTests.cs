@@ -1,0 +1,59 @@
+namespace ZabbixDR.Lab.Tests;
+
+/// <summary>Initialize-DrDeployment on a cluster. The chain of a single server begins with it too.</summary>
+[Collection(LabTestGroup.Name)]
+[Trait("Category", "Campaign")]
+[Trait(TestRun.GenerationTrait, "plain")]
+[Trait(TestMethod.MinutesTrait, "7")]
+public sealed class InitializationTests(LabFixture fixture) : RecoveryChain(fixture)
+{
+    private const string Repository = "/mnt/backup/first";
+
+    [Fact]
+    public async Task A_cluster_without_backups_is_protected_and_then_rebuilt_from_its_repository_and_key()
+    {
+        Run($"Connect-DrDeployment {Lab.TopologyFile}");
+        Run("Set-PatroniConfiguration -Parameter @{ archive_mode = 'off'; archive_command = 'true' }");
+        Run("Get-PatroniMember | Restart-PatroniMember -Force");
+        foreach (var host in Lab.Plan.WithRole(LabPlan.PostgresRole))
+        {
+            await Lab.ExecCheckedAsync(
+                host.Name, "sh", "-ec", $"rm -r /etc/pgbackrest*; install -d -o postgres {Repository}");
+        }
+
+        await Lab.WaitHealthyAsync();
+        Discover();
+        var leader = await Lab.LeaderAsync();
+
+        await ProtectAsync($"{Repository} -RepositorySite external -Switchover");
+
+        Assert.NotEqual(leader, await Lab.LeaderAsync());
+        Run("Backup-DrConfiguration");
+        await LoseEverythingAsync(command =>
+        {
+            LoseManagementHost(Repository);
+            return Task.FromResult(command);
+        });
+    }
+
+    [Fact]
+    public async Task A_repository_in_use_keeps_its_backups_its_passphrase_and_its_configuration()
+    {
+        var found = Discover();
+        ChangeTopology(text => text);
+        var sets = Run("Invoke-PgBackRestBackup Full; Get-PgBackRestBackup").As<PgBackRestBackup>().Skip(1).ToList();
+        var settings = await ReadSettingsAsync();
+        Refuse("Initialize-DrDeployment /mnt/backup/other", "RepositoryInUse");
+
+        await ProtectAsync($"{found.PgBackRest!.Repository.Path} -RepositorySite external");
+
+        Assert.Equal(settings, await ReadSettingsAsync());
+        Assert.Equal(
+            sets.Select(set => set.Label), Run("Get-PgBackRestBackup").As<PgBackRestBackup>().Select(set => set.Label));
+        var after = Assert.Single(Run("Get-DrTopology").As<DrTopology>());
+        Assert.Equal(found.PgBackRest.CipherPass, after.PgBackRest!.CipherPass);
+
+        async Task<string> ReadSettingsAsync() => (await Lab.ExecCheckedAsync(
+            Lab.Plan.FirstServer.Name, "sh", "-c", "find /etc/pgbackrest* -type f -exec sha256sum {} +")).Output;
+    }
+}
