@@ -4,6 +4,7 @@ namespace ZabbixDR.Lab;
 internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, CancellationToken cancellation)
 {
     private const string Start = "docs/guide/getting-started.md";
+    private const string Steps = "docs/guide/single-steps.md";
     private const string SiteLost = "docs/recovery/site-lost.md";
     private const string Failover = "Invoke-DrFailover -To B -Fenced A";
     private const string HostsScript = "tests/ZabbixDR.Lab/Capture/change-hosts.ps1";
@@ -31,8 +32,8 @@ internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, Cance
 
     private async Task GetStartedAsync()
     {
-        await ShowAsync("Invoke-PgBackRestBackup -Type Full", Start);
-        await ShowAsync("Invoke-PgRestoreDrill", Start);
+        await ShowAsync("Invoke-PgBackRestBackup -Type Full", Steps);
+        await ShowAsync("Invoke-PgRestoreDrill", Steps);
         await ShowAsync("Test-DrReadiness -Summary", Start);
         await _terminal.TypeAsync("Export-DrReport ./report.html");
         await Prerequisites.EnsureBrowserAsync(phases, cancellation);
