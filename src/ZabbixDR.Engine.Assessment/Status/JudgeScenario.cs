@@ -303,7 +303,7 @@ public static class JudgeScenario
     }
 
     private static ScenarioDraft Healthy(Situation now) =>
-        now.Scenario("Everything is running", "nothing needs to be recovered", now.LossNow()) with
+        now.Scenario("Everything runs", "nothing needs to be recovered", now.LossNow()) with
         {
             IsHealthy = true,
             Note = OutsideTopology.DescribeAccepted(now.State) + LostZabbix.NoteOnHistory(now.State)

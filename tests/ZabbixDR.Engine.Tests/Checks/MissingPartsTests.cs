@@ -37,7 +37,7 @@ public sealed class MissingPartsTests
 
     [Theory]
     [InlineData(-1, "There is no backup of the database")]
-    [InlineData(1, "Everything is running")]
+    [InlineData(1, "Everything runs")]
     public void Without_backups_everything_runs_only_while_that_is_accepted(int days, string title)
     {
         var accepted = new AcceptedFinding("backup.exists", CheckStatus.Fail, "x", SampleDeployment.Now.AddDays(days));

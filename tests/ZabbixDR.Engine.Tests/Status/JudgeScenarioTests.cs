@@ -35,7 +35,7 @@ public sealed class JudgeScenarioTests
     {
         var scenario = JudgeScenario.Of(s_healthy);
 
-        Assert.Equal(("Everything is running", true), (scenario.Title, scenario.IsHealthy));
+        Assert.Equal(("Everything runs", true), (scenario.Title, scenario.IsHealthy));
         Assert.Null(scenario.Number);
         Assert.Null(scenario.Since);
         Assert.Null(scenario.Next);

@@ -134,7 +134,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
         await TypeAsync("Install-PgBackRestConfiguration");
         await TypeAsync(Next(await AdviceAsync("Initialize-PgBackRestStanza")));
         await TypeAsync(Next(await AdviceAsync("Invoke-PgBackRestBackup")));
-        await AdviceAsync("Everything is running");
+        await AdviceAsync("Everything runs");
     }
 
     [ProgramFact("micromamba", "pwsh")]

@@ -70,7 +70,7 @@ public sealed class ChaosTests(LabFixture fixture, ITestOutputHelper output) : I
     {
         Assert.Empty(await ChaosRun.RunAsync(fixture.Lab, plan, ModuleSession.Manifest, Say, CancellationToken.None));
         Assert.Contains(_said, line => line.Contains($"PS> {typed}", StringComparison.Ordinal));
-        Assert.Contains(_said, line => line.Contains("Everything is running", StringComparison.Ordinal));
+        Assert.Contains(_said, line => line.Contains("Everything runs", StringComparison.Ordinal));
     }
 
     private void Say(string line)

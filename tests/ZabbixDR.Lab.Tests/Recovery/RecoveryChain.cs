@@ -74,7 +74,7 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
 
         var summary = Assert.Single(Run($"Initialize-DrDeployment {arguments}").As<DrReadinessSummary>());
 
-        Assert.True(summary.IsReady, string.Join('\n', summary.Failed));
+        Assert.True(summary.IsReady, string.Join('\n', summary.Findings.Select(one => $"{one.Id}: {one.Finding}")));
         Assert.Equal(comments, File.ReadLines(TopologyFile).Where(line => line.Contains('#')));
         Assert.All(Run("Get-DrConfigurationBackup").As<DrConfigurationBackup>(), one => Assert.True(one.IsEncrypted));
         Assert.Contains("already set up", Preview($"Initialize-DrDeployment {arguments}"), StringComparison.Ordinal);

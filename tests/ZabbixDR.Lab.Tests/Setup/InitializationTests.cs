@@ -14,7 +14,7 @@ public sealed class InitializationTests(LabFixture fixture) : RecoveryChain(fixt
     {
         Run($"Connect-DrDeployment {Lab.TopologyFile}");
         Run("Set-PatroniConfiguration -Parameter @{ archive_mode = 'off'; archive_command = 'true' }");
-        Run("Get-PatroniMember | Restart-PatroniMember -Force");
+        Run("Get-PatroniMember | Restart-PatroniMember -IncludeLeader");
         foreach (var host in Lab.Plan.WithRole(LabPlan.PostgresRole))
         {
             await Lab.ExecCheckedAsync(

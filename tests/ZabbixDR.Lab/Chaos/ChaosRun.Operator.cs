@@ -93,7 +93,7 @@ internal sealed partial class ChaosRun
 
     private async Task VerifyEndAsync(ConfirmedRows rows, ChaosWitness witness)
     {
-        if (await witness.MissingAsync() is { } part) Find($"'Everything is running' although {part}");
+        if (await witness.MissingAsync() is { } part) Find($"'Everything runs' although {part}");
         var missing = await rows.MissingAsync();
         var unnamed = missing.Count(row => row <= _rows.Archived || row > _rows.MayBeLost);
         say($"  {rows.Count} rows are confirmed, {missing.Length} are lost");

@@ -25,12 +25,17 @@ internal static class RepositoryChoice
             return changed;
         }
 
-        // A repository that cannot be read may be the mistake of an earlier attempt, which the user now corrects.
-        var listing = () => PgBackRestSetup.IsEmptyAsync(present, old, cancellation);
-        var (isEmpty, unread) = await DrException.TryAsync(listing).ConfigureAwait(false);
-        var isUsed = unread is null
-            ? !isEmpty
-            : await PgBackRestSetup.IsNamedByArchiverAsync(present, cancellation).ConfigureAwait(false);
+        bool isUsed;
+        try
+        {
+            isUsed = !await PgBackRestSetup.IsEmptyAsync(present, old, cancellation).ConfigureAwait(false);
+        }
+        catch (DrException)
+        {
+            // A repository that cannot be read may be the mistake of an earlier attempt, which the user now corrects.
+            isUsed = await PgBackRestSetup.IsNamedByArchiverAsync(present, cancellation).ConfigureAwait(false);
+        }
+
         return isUsed ? throw RepositoryInUse(file.Topology) : changed;
     }
 
