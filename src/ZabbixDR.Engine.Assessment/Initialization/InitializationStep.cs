@@ -8,6 +8,10 @@ public sealed class InitializationStep
     internal InitializationStep(string title, CmdletCall call, params IEnumerable<string> details) =>
         (Title, _call, Details) = (title, call, [.. details]);
 
+    /// <summary>The last step, which changes nothing.</summary>
+    public static InitializationStep Readiness { get; } =
+        new("Check the readiness", new CmdletCall("Test-DrReadiness").With("Summary"));
+
     /// <summary>What it does, as an imperative sentence.</summary>
     public string Title { get; }
 
@@ -23,4 +27,14 @@ public sealed class InitializationStep
 
     /// <summary>The command line.</summary>
     public override string ToString() => $"{_call}";
+
+    /// <summary>The error for a failure of this step.</summary>
+    /// <error>A step of Initialize-DrDeployment has failed. The inner exception is the error of that step.</error>
+    public DrException InitializationStopped(Exception failure) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        $"The step {Command}",
+        failure.Message.TrimEnd('.'),
+        "When you have corrected the cause, run Initialize-DrDeployment again. It skips the steps that are done.",
+        failure);
 }

@@ -5,6 +5,7 @@ using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Waits;
+using ZabbixDR.Engine.Setup.Initialization;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -12,6 +13,9 @@ namespace ZabbixDR.Engine.Status;
 internal static class LostBackups
 {
     private const int MostAtOnce = 256;
+    private const string NotSetUp = "There are no backups: archive_mode is off, and pgBackRest is not set up";
+
+    private static readonly CmdletCall s_initialize = new("Initialize-DrDeployment");
     private static readonly AdvisedCommand s_diagnose = NextCommand.Diagnose;
     private static readonly TimeSpan s_reading = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan s_overdue = TimeSpan.FromMinutes(10);
@@ -87,10 +91,10 @@ internal static class LostBackups
         {
             // The archive_command of another tool fills the disk too, if it fails.
             { IsFailing: false } when state.Topology.PgBackRest is null => null,
-            { ArchiveMode: PgArchiveMode.Off } when failure is { Kind: DrErrorKind.NotFound } => Of(
-                "There are no backups: archive_mode is off, and pgBackRest is not set up",
-                "Choose the storage for -Repository, and a time for a restart of PostgreSQL.",
-                new CmdletCall("Initialize-DrDeployment")),
+            { ArchiveMode: PgArchiveMode.Off } when failure is { Kind: DrErrorKind.NotFound } =>
+                state.Topology.PgBackRest!.Repositories.All(RepositoryChoice.IsProposed)
+                    ? Of(NotSetUp, $"Choose storage for the backups, and give it to {s_initialize} -Repository.", null)
+                    : Of(NotSetUp, "Choose a time for a restart of PostgreSQL.", s_initialize),
             { ArchiveMode: PgArchiveMode.Off } => Of(
                 "WAL is not archived: archive_mode is off",
                 "Choose a time for a restart of PostgreSQL.",
@@ -147,7 +151,7 @@ internal static class LostBackups
         PgBackRestBackup NewestOf(IEnumerable<PgBackRestBackup> sets) =>
             ClockSkew.NewestFirst(sets, set => set.StoppedAt, state.PrimaryTime).First();
 
-        ScenarioDraft Of(string title, string? decision, AdvisedCommand next) =>
+        ScenarioDraft Of(string title, string? decision, AdvisedCommand? next) =>
             now.Scenario(title, IfYouWait.NoRecovery, Loss(now)) with
             {
                 Cause = NameCause(state, primary, DescribeStatus.BackupFailure(state)),

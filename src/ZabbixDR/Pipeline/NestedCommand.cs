@@ -1,5 +1,4 @@
 using System.Management.Automation;
-using System.Management.Automation.Runspaces;
 using System.Reflection;
 
 namespace ZabbixDR.Pipeline;
@@ -20,17 +19,20 @@ internal static class NestedCommand
         var (type, cmdlet) = typeof(NestedCommand).Assembly.GetExportedTypes()
             .Select(type => (Type: type, Cmdlet: type.GetCustomAttribute<CmdletAttribute>()))
             .Single(one => $"{one.Cmdlet?.VerbName}-{one.Cmdlet?.NounName}" == name);
-        using var shell = PowerShell.Create(RunspaceMode.CurrentRunspace);
-        shell.AddCommand(new CmdletInfo(name, type)).AddParameters(parameters)
-            .AddParameter("ErrorAction", ActionPreference.Stop)
-            .AddParameter("WarningAction", ActionPreference.Continue);
+        var arguments = new Dictionary<string, object>(parameters)
+        {
+            ["ErrorAction"] = ActionPreference.Stop,
+            ["WarningAction"] = ActionPreference.Continue,
+        };
         if (cmdlet!.SupportsShouldProcess)
         {
-            shell.AddParameter("Confirm", false).AddParameter("WhatIf", false);
+            (arguments["Confirm"], arguments["WhatIf"]) = (false, false);
         }
 
-        shell.Commands.Commands[0].MergeMyResults(PipelineResultTypes.Warning, PipelineResultTypes.Output);
-        shell.Commands.Commands[0].MergeMyResults(PipelineResultTypes.Information, PipelineResultTypes.Output);
+        // Without the redirections, the host would show the messages itself, past the streams of the calling cmdlet.
+        using var shell = PowerShell.Create(RunspaceMode.CurrentRunspace);
+        shell.AddScript("param($command, $arguments) & $command @arguments 3>&1 6>&1", useLocalScope: true)
+            .AddArgument(new CmdletInfo(name, type)).AddArgument(arguments);
         var results = new List<object>();
         try
         {

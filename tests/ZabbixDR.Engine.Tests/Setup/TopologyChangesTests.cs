@@ -8,6 +8,7 @@ public sealed class TopologyChangesTests : IDisposable
         """
         version: 1
         name: zabbix
+        access: { user: zabbixdr }
         nodes:
           db: { address: 10.1.0.11, roles: [postgres] }
         postgres: { version: 17, unit: postgresql@17-main.service }

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Evidence.Objectives;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.SingleServer;
+using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Status;
@@ -96,6 +97,17 @@ public sealed class SingleServerScenarioTests
 
         Assert.DoesNotMatch("(?i)patroni|etcd|site|failover|switchover|every server", string.Join('\n', texts));
         Assert.Equal("", status.Nodes[0].Site);
+    }
+
+    [Fact]
+    public void A_server_without_a_stanza_is_not_advised_to_turn_archiving_on()
+    {
+        var missing = PgBackRestErrors.RepositoryMissing(Host, "zabbix", 1);
+        var readings = s_states["not archiving"]().Readings with { Backups = new(null, missing) };
+
+        var scenario = JudgeScenario.Of(new(readings));
+
+        Assert.Contains("Initialize-DrDeployment", scenario.Next ?? scenario.Decision, StringComparison.Ordinal);
     }
 
     [Fact]

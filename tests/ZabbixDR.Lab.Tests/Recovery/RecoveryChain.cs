@@ -68,8 +68,8 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
     protected async Task ProtectAsync(string arguments)
     {
         // These jobs would be installed on the machine that runs the tests.
-        const string Jobs = "schedule: { etcd-snapshot: never, configuration: never, readiness: never }\n";
-        ChangeTopology(text => text + Jobs);
+        const string Jobs = "(?m)^  (etcd-snapshot|configuration|restore-drill|readiness): \".*";
+        ChangeTopology(text => Regex.Replace(text, Jobs, "  $1: never"));
         var comments = File.ReadLines(TopologyFile).Where(line => line.Contains('#')).ToList();
 
         var summary = Assert.Single(Run($"Initialize-DrDeployment {arguments}").As<DrReadinessSummary>());

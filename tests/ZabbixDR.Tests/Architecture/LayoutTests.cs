@@ -51,9 +51,10 @@ public sealed class LayoutTests
             "FencedNodes", "JobPrograms", "JobTrial", "LostPart", "MemberComparison", "MemberDrift", "NextStart",
             "NodeDiagnosis", "NodePaths", "NodeTrials", "PatroniConnections", "PatroniEtcdLogin",
             "PatroniScopeCompleter", "PatroniSettingsOfNode", "PatroniUnit", "PeerEvidence", "PendingRestarts",
-            "PgBackRestEnvironment", "ReadServerRoles", "RepositoryChoice", "RestoreLeader", "RunbookValues", "Sections", "ServerFiles",
-            "ServerLayouts", "ServerReading", "ServiceCertificates", "SingleServerRules", "SiteMove", "SnapshotFit",
-            "TopologyCurrent", "TopologyRules", "TopologyText", "WaitForPatroniLeader", "WriteSudoRules",
+            "PgBackRestEnvironment", "ReadServerRoles", "RepositoryChoice", "RestoreLeader", "RunbookValues",
+            "Sections", "ServerFiles", "ServerLayouts", "ServerReading", "ServiceCertificates", "SingleServerRules",
+            "SiteMove", "SnapshotFit", "TopologyCurrent", "TopologyRules", "TopologyText", "WaitForPatroniLeader",
+            "WriteSudoRules",
         ];
 
         Assert.Empty(CallersOf("DrTopology.get_Patroni").Except(known));

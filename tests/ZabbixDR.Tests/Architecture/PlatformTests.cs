@@ -11,14 +11,14 @@ public sealed class PlatformTests
         "TopologyCopy",
         "AppendedLine", "ArchiveReader", "ConfigurationArchiveFile", "ConfigurationArchives", "ConfigurationRetention",
         "ArchiveStore", "BackupStore`1", "StoredBackups", "CopySeed", "DiscoverPatroni", "DiscoveredDeployment",
-        "DraftDefaults", "DurableFile", "EtcdRestorePlan", "EtcdSnapshotCopies", "ExportReport", "ExportRunbook",
-        "FetchFile", "FilePattern", "JobTrial", "LocalFiles", "LostServices",
-        "LostFile", "ModuleRun", "NamedPath", "NamelessFile", "NewestArchive", "PlaceholderDraft", "PrepareFiles",
-        "PutPatroniConfiguration", "RebuildPossible", "RelayedSocket", "RunbookCurrent",
-        "SaveTopology", "ScriptedArchive", "ScriptedBackups", "ScriptedName", "SnapshotRetention", "SshConfigReader",
-        "SshKeygen", "SshRoute", "SshTokens", "StateFiles", "TaskTimers", "TestConfigurationBackup", "ThisMachine",
-        "TopologyBuilder", "TopologyReader", "TopologyText", "VerdictHook", "WholeFile", "WindowsShell", "YamlWriter",
-        "DriftErrors",
+        "DraftDefaults", "DriftErrors", "DurableFile", "EtcdRestorePlan", "EtcdSnapshotCopies", "ExportReport",
+        "ExportRunbook", "FetchFile", "FilePattern", "InitializationPlan", "JobTrial", "LocalFiles", "LostFile",
+        "LostServices", "ModuleRun", "NamedPath", "NamelessFile", "NewestArchive", "PlaceholderDraft", "PrepareFiles",
+        "PutPatroniConfiguration", "RebuildPossible", "RelayedSocket", "RunbookCurrent", "SaveTopology",
+        "ScriptedArchive", "ScriptedBackups", "ScriptedName", "SnapshotRetention", "SshConfigReader", "SshKeygen",
+        "SshRoute", "SshTokens", "StateFiles", "TaskTimers", "TestConfigurationBackup", "ThisMachine",
+        "TopologyBuilder", "TopologyChanges", "TopologyReader", "TopologyText", "VerdictHook", "WholeFile",
+        "WindowsShell", "YamlWriter",
     ];
 
     [Fact]

@@ -39,10 +39,14 @@ internal static class RepositoryChoice
         return isUsed ? throw RepositoryInUse(file.Topology) : changed;
     }
 
+    /// <summary>Whether a repository is still as discovery proposes it.</summary>
+    public static bool IsProposed(RepositorySettings repository) =>
+        repository is { Path: Proposed, Host: null, Mount: null, Site: null, CipherPass: null };
+
     /// <summary>Refuses to begin in the proposed repository, unless the user has named it.</summary>
     public static void RequireChosen(GivenRepository? given, IReadOnlyList<RepositorySettings> empty)
     {
-        if (given is null && empty is [{ Path: Proposed, Host: null, Mount: null, Site: null, CipherPass: null }])
+        if (given is null && empty is [var only] && IsProposed(only))
         {
             throw RepositoryRequired();
         }

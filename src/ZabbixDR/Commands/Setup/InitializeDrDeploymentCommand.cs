@@ -1,10 +1,8 @@
-using System.Collections;
 using System.Management.Automation;
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Initialization;
-using ZabbixDR.Engine.Setup.Initialization;
 using ZabbixDR.Pipeline;
 using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
 using ZabbixDR.Sessions;
 
 namespace ZabbixDR.Commands.Setup;
@@ -66,7 +64,7 @@ public sealed class InitializeDrDeploymentCommand : DeploymentCmdlet
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        var given = Given();
+        var given = RepositoryArgument.Read(Repository, RepositorySite);
         var plan = await PlanInitialization.RunAsync(Deployment, given, Switchover, cancellation);
         if (plan.IsEmpty)
         {
@@ -93,17 +91,9 @@ public sealed class InitializeDrDeploymentCommand : DeploymentCmdlet
         }
 
         await ReconnectAsync();
-        WriteObject(Run("Test-DrReadiness", new() { ["Summary"] = true }).OfType<DrReadinessSummary>().Single());
+        WriteObject(Run(InitializationStep.Readiness).OfType<DrReadinessSummary>().Single());
         Say(plan.Closing);
     }
-
-    private GivenRepository? Given() => (Repository is PSObject wrapped ? wrapped.BaseObject : Repository) switch
-    {
-        null => RepositorySite is null ? null : GivenRepository.Parse("", RepositorySite),
-        IDictionary keys =>
-            GivenRepository.Of(keys.Keys.Cast<object>().Select(key => ($"{key}", keys[key])), RepositorySite),
-        var text => GivenRepository.Parse($"{text}", RepositorySite),
-    };
 
     private async Task ReconnectAsync()
     {
@@ -116,12 +106,13 @@ public sealed class InitializeDrDeploymentCommand : DeploymentCmdlet
     private void Run(InitializationStep step, int total)
     {
         Say($"Step {++_steps} of {total}: {step.Title}");
-        Run(step.Command, step.Parameters);
+        Run(step);
     }
 
-    // The notices of a step advise what a later step does anyway.
-    private List<object> Run(string command, Dictionary<string, object> parameters)
+    // Most notices of a step advise what a later step does anyway, so only -Verbose shows them.
+    private List<object> Run(InitializationStep step)
     {
+        var parameters = step.Parameters;
         if (Topology is not null)
         {
             parameters[nameof(Topology)] = FileSystemPath(Topology);
@@ -129,20 +120,11 @@ public sealed class InitializeDrDeploymentCommand : DeploymentCmdlet
 
         try
         {
-            return NestedCommand.Run(command, parameters, WriteWarning, WriteVerbose);
+            return NestedCommand.Run(step.Command, parameters, WriteWarning, WriteVerbose);
         }
         catch (RuntimeException failure) when (failure is not PipelineStoppedException)
         {
-            throw InitializationStopped(command, failure.ErrorRecord.Exception);
+            throw step.InitializationStopped(failure.ErrorRecord.Exception);
         }
     }
-
-    /// <error>A step of Initialize-DrDeployment has failed. The inner exception is the error of that step.</error>
-    private static DrException InitializationStopped(string command, Exception failure) => DrException.Of(
-        DrErrorKind.Precondition,
-        null,
-        $"The step {command}",
-        failure.Message.TrimEnd('.'),
-        "When you have corrected the cause, run Initialize-DrDeployment again. It skips the steps that are done.",
-        failure);
 }

@@ -103,7 +103,7 @@ public sealed class KeepingSettingsTests
     {
         var sets = Make(WithKeep(), "F2026-12-01=forever F2027-01-01 F2027-01-08 F2027-01-15 D2027-01-16").Read();
 
-        Assert.Matches(": 20270101-000000F is beyond", BackupExpiry.OfSets(WithKeep(), sets)!.Finding);
+        Assert.Matches(": 20270101-000000F is past", BackupExpiry.OfSets(WithKeep(), sets)!.Finding);
     }
 
     [Fact]
