@@ -1,4 +1,4 @@
-using System.Text.RegularExpressions;
+using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Secrets;
@@ -13,37 +13,87 @@ namespace ZabbixDR.Engine.Setup;
 /// <param name="found">The discovery.</param>
 /// <param name="patroni">Patroni's configuration on the first node.</param>
 /// <param name="user">The user that Patroni runs as.</param>
-internal sealed partial class DiscoverPatroni(DiscoveredDeployment found, PatroniOnNode patroni, string user)
+internal sealed class DiscoverPatroni(DiscoveredDeployment found, PatroniOnNode patroni, string user)
 {
     private const int VersionFactor = 10000;
     private const string Rest = "restapi";
+    private const string Authority = "ca.crt";
 
     // LOCK_FILE_LINE_SOCKET_DIR of postmaster.pid, counted from 0.
     private const int SocketLine = 4;
 
+    private Dictionary<string, string> _tls = [];
+
+    /// <summary>Patroni's dynamic configuration; null if it could not be read.</summary>
+    public JsonObject? Dynamic { get; private set; }
+
     private INode Node => found.Ssh.First;
 
-    /// <summary>The settings, and the members that SSH reaches.</summary>
+    /// <summary>The settings without those of TLS, and the members that SSH reaches.</summary>
     public async Task<(PatroniSettings, PostgresSettings, IReadOnlyList<INode>)> RunAsync(
         SecretReader secrets, CancellationToken cancellation)
     {
-        var (settings, tls) = (Settings(), await ReadTlsAsync(cancellation).ConfigureAwait(false));
-        var cluster = await AskAsync(settings, tls, secrets, cancellation).ConfigureAwait(false);
+        var settings = Settings();
+        _tls = await ReadTlsAsync(cancellation).ConfigureAwait(false);
+        var cluster = await AskAsync(settings, secrets, cancellation).ConfigureAwait(false);
         WarnIfUnsupported(cluster);
         var members = cluster.Members;
         var hosts = members.Select(
             member => new DiscoveredHost(member.Name, member.Host ?? Node.Definition.Address, NodeRole.Postgres));
         var servers = await found.AddAsync(hosts, cancellation).ConfigureAwait(false);
         var version = members.Max(member => member.ServerVersion) / VersionFactor ?? 0;
-        foreach (var (name, text) in tls.Where(file => file.Key != "client.key"))
+        var postgres = await ReadPostgresAsync(version, cancellation).ConfigureAwait(false);
+        return (settings, postgres, servers);
+    }
+
+    /// <summary>
+    /// Adds the settings and files of TLS. Call it after etcd was discovered: a node may get the address of its member.
+    /// </summary>
+    public async Task<PatroniSettings> AddTlsAsync(
+        PatroniSettings settings, IReadOnlyList<INode> servers, CancellationToken cancellation)
+    {
+        if (!_tls.TryGetValue(Authority, out var authority))
         {
-            // A PEM file may hold the private key too.
-            found.Files[found.Beside($"patroni/{name}")] =
-                string.Concat(Certificate().Matches(text).Select(match => match.Value + "\n"));
+            return settings;
         }
 
-        var postgres = await ReadPostgresAsync(version, cancellation).ConfigureAwait(false);
-        return (WithTls(settings, tls, found.Beside("patroni")), postgres, servers);
+        var certificates = new List<(string, IEnumerable<string>)>();
+        foreach (var server in servers)
+        {
+            var text = await found.OrWarnAsync(
+                "patroni.rest.caFile",
+                $"Patroni's certificate on {server.Name} could not be read.",
+                () => ReadCertificateAsync(server, cancellation)).ConfigureAwait(false);
+            certificates.Add((text ?? "", AddressesOf(server)));
+        }
+
+        var pinned = PinnedCertificates.Of(authority, certificates);
+        var trusted = PinnedCertificates.Join([authority, .. pinned]);
+        var caFile = found.Beside($"patroni/{(pinned.Count > 0 ? PinnedCertificates.FileName(trusted) : Authority)}");
+        found.Files[caFile] = trusted;
+        if (_tls.TryGetValue("client.crt", out var client))
+        {
+            found.Files[found.Beside("patroni/client.crt")] = PinnedCertificates.Join(client);
+        }
+
+        found.Notes["patroni.rest.pinned"] = "Patroni's certificates cannot be verified by CA and host name, so caFile "
+            + "holds those that were read over SSH. After a renewal, add the new certificate to that file.";
+        return WithTls(settings, found.Beside("patroni")) with { RestCaFile = caFile, RestPinned = pinned.Count > 0 };
+    }
+
+    private IEnumerable<string> AddressesOf(INode server) =>
+        from own in found.Hosts
+        where own.Address == server.Definition.Address
+        from host in found.Hosts
+        where host.Ip == own.Ip && host.Role is NodeRole.Postgres or NodeRole.Etcd
+        select host.Address;
+
+    private async Task<string?> ReadCertificateAsync(INode server, CancellationToken cancellation)
+    {
+        var member = await DiscoveredMember.ReadAsync(found, server, cancellation).ConfigureAwait(false);
+        return member?.Configuration.Text(Rest, "certfile") is { } path
+            ? await NodeFiles.ReadTextAsync(server, path, cancellation, member.Configuration.User).ConfigureAwait(false)
+            : null;
     }
 
     private void WarnIfUnsupported(PatroniCluster cluster)
@@ -56,12 +106,12 @@ internal sealed partial class DiscoverPatroni(DiscoveredDeployment found, Patron
         }
     }
 
-    private static PatroniSettings WithTls(PatroniSettings settings, Dictionary<string, string> tls, string folder)
+    private PatroniSettings WithTls(PatroniSettings settings, string folder)
     {
-        string? In(string name) => tls.ContainsKey(name) ? Path.Combine(folder, name) : null;
+        string? In(string name) => _tls.ContainsKey(name) ? Path.Combine(folder, name) : null;
         return settings with
         {
-            RestCaFile = In("ca.crt"),
+            RestCaFile = In(Authority),
             RestCertFile = In("client.crt"),
             RestKeyFile = In("client.key"),
         };
@@ -95,7 +145,7 @@ internal sealed partial class DiscoverPatroni(DiscoveredDeployment found, Patron
             return files;
         }
 
-        files["ca.crt"] = await ReadAsync(patroni.Text("ctl", "cacert") ?? patroni.Text(Rest, "cafile") ?? own)
+        files[Authority] = await ReadAsync(patroni.Text("ctl", "cacert") ?? patroni.Text(Rest, "cafile") ?? own)
             .ConfigureAwait(false);
         if (patroni.Text(Rest, "verify_client") is "required" or "optional")
         {
@@ -117,8 +167,16 @@ internal sealed partial class DiscoverPatroni(DiscoveredDeployment found, Patron
     }
 
     private async Task<PatroniCluster> AskAsync(
-        PatroniSettings settings, Dictionary<string, string> tls, SecretReader secrets, CancellationToken cancellation)
+        PatroniSettings settings, SecretReader secrets, CancellationToken cancellation)
     {
+        // SSH has authenticated the host, so the certificate that Patroni's configuration names there is the right one.
+        var tls = new Dictionary<string, string>(_tls, StringComparer.Ordinal);
+        if (patroni.Text(Rest, "certfile") is { } file)
+        {
+            var own = await NodeFiles.ReadTextAsync(Node, file, cancellation, user).ConfigureAwait(false);
+            tls[Authority] = PinnedCertificates.Join(tls[Authority], own ?? "");
+        }
+
         var folder = Directory.CreateTempSubdirectory("zabbixdr-");
         try
         {
@@ -132,8 +190,19 @@ internal sealed partial class DiscoverPatroni(DiscoveredDeployment found, Patron
                 }
             }
 
-            using var client = new PatroniClient(WithTls(settings, tls, folder.FullName), [Node], secrets);
-            return await client.GetClusterAsync(cancellation).ConfigureAwait(false);
+            var pinned = WithTls(settings, folder.FullName) with { RestPinned = tls.Count > 0 };
+            using var client = new PatroniClient(pinned, [Node], secrets);
+            var cluster = await client.GetClusterAsync(cancellation).ConfigureAwait(false);
+            (Dynamic, _) = await DrException.TryAsync(() => client.GetConfigurationAsync(Node, cancellation))
+                .ConfigureAwait(false);
+            return cluster;
+        }
+        catch (DrException failure) when (failure.Id == nameof(PatroniClient.PatroniSilent))
+        {
+            // The usual remedies need a topology file.
+            const string Check = "Check that Patroni runs on that node (systemctl status patroni).";
+            throw failure.WithOnly(tls.Count == 0 ? Check : $"{Check} If the certificate in restapi.certfile has "
+                + "expired, renew it. If that file has changed, reload Patroni.");
         }
         finally
         {
@@ -163,7 +232,4 @@ internal sealed partial class DiscoverPatroni(DiscoveredDeployment found, Patron
             User = user,
         };
     }
-
-    [GeneratedRegex("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")]
-    private static partial Regex Certificate();
 }

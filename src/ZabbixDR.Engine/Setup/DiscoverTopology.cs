@@ -72,9 +72,10 @@ public static class DiscoverTopology
             return single ?? throw PatroniNotFound(node, service is null ? null : missing);
         }
 
-        var (patroni, postgres, servers) = await new DiscoverPatroni(found, file, unit.User)
-            .RunAsync(secrets, cancellation).ConfigureAwait(false);
+        var cluster = new DiscoverPatroni(found, file, unit.User);
+        var (patroni, postgres, servers) = await cluster.RunAsync(secrets, cancellation).ConfigureAwait(false);
         var etcd = await new DiscoverEtcd(found, file, unit.User).RunAsync(cancellation).ConfigureAwait(false);
+        patroni = await cluster.AddTlsAsync(patroni, servers, cancellation).ConfigureAwait(false);
         var pooler = await DiscoverPooler.OrWarnAsync(found, servers.Prepend(node).Distinct(), cancellation)
             .ConfigureAwait(false);
         var search = new DiscoverZabbix(found, node, postgres);

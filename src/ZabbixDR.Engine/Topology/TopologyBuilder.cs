@@ -229,6 +229,7 @@ internal sealed class TopologyBuilder
             RestPort = rest?.Integer("port", 1, 65535) ?? defaults.RestPort,
             RestVia = rest?.Choice<AccessRoute>("via") ?? defaults.RestVia,
             RestCaFile = Absolute(rest?.Text("caFile")),
+            RestPinned = rest?.Flag("pinned") is true,
             RestCertFile = Absolute(rest?.Text("certFile")),
             RestKeyFile = Absolute(rest?.Text("keyFile")),
             RestUser = rest?.Text("user"),

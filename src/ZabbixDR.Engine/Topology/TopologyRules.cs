@@ -137,6 +137,11 @@ internal static class TopologyRules
             root.Error("patroni", "Set both patroni.rest.certFile and patroni.rest.keyFile, or neither.");
         }
 
+        if (patroni is { RestPinned: true, RestCaFile: null })
+        {
+            root.Error("patroni", "patroni.rest.pinned needs patroni.rest.caFile, which holds the certificates.");
+        }
+
         if (patroni is { RestPassword: not null, RestVia: AccessRoute.Direct, RestCaFile: null })
         {
             root.Warning(

@@ -163,6 +163,7 @@ public static class TopologyText
                     text.Value("port", patroni.RestPort);
                     text.Value("via", YamlSection.Dashed(patroni.RestVia.ToString()));
                     text.File("caFile", patroni.RestCaFile);
+                    text.Flag("pinned", patroni.RestPinned ? true : null);
                     text.File("certFile", patroni.RestCertFile);
                     text.File("keyFile", patroni.RestKeyFile);
                     text.Value("user", patroni.RestUser);

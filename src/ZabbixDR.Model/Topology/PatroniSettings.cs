@@ -28,6 +28,11 @@ public sealed record PatroniSettings
     /// </summary>
     public string? RestCaFile { get; init; }
 
+    /// <summary>
+    /// True if a server certificate that is itself in <see cref="RestCaFile"/> is accepted, whatever host it names.
+    /// </summary>
+    public bool RestPinned { get; init; }
+
     /// <summary>The file of the client certificate for the REST API.</summary>
     public string? RestCertFile { get; init; }
 

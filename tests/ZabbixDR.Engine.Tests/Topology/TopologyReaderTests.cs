@@ -95,6 +95,7 @@ public sealed class TopologyReaderTests
                 RestPort = 8009,
                 RestVia = AccessRoute.Direct,
                 RestCaFile = "/etc/zdr/patroni-ca.pem",
+                RestPinned = true,
                 RestCertFile = "/etc/zdr/patroni.pem",
                 RestKeyFile = "/etc/zdr/patroni.key",
                 RestUser = "patroni",

@@ -14,7 +14,7 @@ nodes:
   backup-1:         { site: C, address: 10.3.0.41, roles: [repository] }
 postgres:  { version: 16, dataDirectory: /var/lib/pgsql/16/data, binDirectory: /usr/pgsql-16/bin, port: 5433, socketDirectory: /run/pg, database: zbx, user: pgowner, monitorUser: watcher }
 pooler:    { port: 6433, unit: pgbouncer@zabbix.service, configFile: /etc/pgbouncer/zabbix.ini }
-patroni:   { scope: zabbix-cluster, namespace: /other, configFile: /etc/patroni.yml, unit: patroni@zabbix.service, rest: { port: 8009, via: direct, caFile: patroni-ca.pem, certFile: patroni.pem, keyFile: patroni.key, user: patroni, password: vault:patroni-rest } }
+patroni:   { scope: zabbix-cluster, namespace: /other, configFile: /etc/patroni.yml, unit: patroni@zabbix.service, rest: { port: 8009, via: direct, caFile: patroni-ca.pem, pinned: true, certFile: patroni.pem, keyFile: patroni.key, user: patroni, password: vault:patroni-rest } }
 etcd:      { clientPort: 2380, unit: etcd3.service, dataDirectory: /var/lib/etcd/three, via: ssh, caFile: ca.pem, certFile: client.pem, keyFile: client.key, user: root, password: env:ETCD_ROOT_PASSWORD, snapshots: { directory: /var/lib/etcd/backup, copies: [etcd-1, etcd-2], nodeDirectory: /srv/etcd, keepDays: 8 } }
 pgbackrest:
   stanza: zabbix-cluster

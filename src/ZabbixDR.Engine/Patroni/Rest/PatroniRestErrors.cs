@@ -54,7 +54,20 @@ internal sealed class PatroniRestErrors(INode node, PatroniSettings settings)
     /// <error>The certificate of Patroni's REST API is not trusted.</error>
     public DrException PatroniCertificateRefused(string tried, CertificateRefusal refusal, Exception cause) =>
         DrException.Of(
-            DrErrorKind.Authentication, node.Name, Where(tried), refusal.Reason, RemedyFor(refusal.Fault), cause);
+            DrErrorKind.Authentication, node.Name, Where(tried), refusal.Reason, Remedy(refusal.Fault), cause);
+
+    private string Remedy(CertificateFault fault)
+    {
+        var accept = "To accept the new certificate, run openssl x509 -in FILE on that node, where FILE is "
+            + $"restapi.certfile. Add the output to {settings.RestCaFile} on the management host.";
+        return (settings.RestPinned, fault) switch
+        {
+            (true, CertificateFault.Expired) => $"{RemedyFor(fault)} {accept}",
+            (true, CertificateFault.OtherName or CertificateFault.Untrusted) =>
+                $"It is not a pinned certificate either. Check whether it was renewed. {accept}",
+            _ => RemedyFor(fault),
+        };
+    }
 
     /// <summary>What to do about a certificate of the REST API.</summary>
     internal static string RemedyFor(CertificateFault fault) => fault switch
@@ -64,7 +77,8 @@ internal sealed class PatroniRestErrors(INode node, PatroniSettings settings)
         CertificateFault.CaExpired =>
             "Renew the CA's certificate: in patroni.rest.caFile, and in restapi.certfile if that file has it too.",
         CertificateFault.OtherName =>
-            "Give Patroni on that node a certificate (restapi.certfile) for the node's address in the topology.",
+            "Give Patroni on that node a certificate (restapi.certfile) for the node's address in the topology. Or add "
+            + "its present certificate to patroni.rest.caFile, and set patroni.rest.pinned to true.",
         _ => "Set patroni.rest.caFile to the right CA. Or give Patroni on that node a certificate (restapi.certfile) "
             + "from this CA for the node's address in the topology.",
     };

@@ -14,9 +14,12 @@ internal sealed class PatroniTls
 {
     private readonly string _host;
     private readonly string _caFile;
+    private readonly X509Certificate2Collection _pinned;
 
-    private PatroniTls(string host, string caFile, SslClientAuthenticationOptions options)
+    private PatroniTls(
+        string host, string caFile, X509Certificate2Collection pinned, SslClientAuthenticationOptions options)
     {
+        _pinned = pinned;
         _host = host;
         _caFile = caFile;
         Options = options;
@@ -53,7 +56,8 @@ internal sealed class PatroniTls
                 node, certFile, () => PemFiles.Context(PemFiles.Certificate(certFile, keyFile), certFile));
         }
 
-        return new PatroniTls(host, caFile, options);
+        var pinned = settings.RestPinned ? options.CertificateChainPolicy.CustomTrustStore : [];
+        return new PatroniTls(host, caFile, pinned, options);
     }
 
     private static T Reading<T>(INode node, string file, Func<T> read)
@@ -70,7 +74,13 @@ internal sealed class PatroniTls
 
     private bool Accept(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
-        Refusal = PemFiles.Refusal(certificate, chain, errors, _host, _caFile);
+        // A pin replaces the checks of the name and of the issuer, but not those of the dates.
+        var refusal = PemFiles.Refusal(certificate, chain, errors, _host, _caFile);
+        var isPinned = certificate is not null
+            && _pinned.Any(one => one.RawDataMemory.Span.SequenceEqual(certificate.RawDataMemory.Span));
+        Refusal = isPinned && refusal?.Fault is CertificateFault.OtherName or CertificateFault.Untrusted
+            ? null
+            : refusal;
         return Refusal is null;
     }
 
