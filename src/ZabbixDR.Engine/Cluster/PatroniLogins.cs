@@ -52,6 +52,17 @@ internal static class PatroniLogins
         };
     }
 
+    /// <summary>The address that Patroni takes for its own server, from postgresql.listen.</summary>
+    public static string LocalHost(string? listen)
+    {
+        var colon = listen?.LastIndexOf(':') ?? -1;
+        var hosts = (colon > 0 ? listen![..colon] : listen ?? "localhost").Split(',').Select(
+            host => host.Trim(' ', '[', ']')).ToList();
+        return hosts.Exists(host => host is "*" or "0.0.0.0" or "::" or "127.0.0.1" or "localhost")
+            ? "localhost"
+            : hosts[0];
+    }
+
     /// <summary>A setting of one user. Variables such as PATRONI_REWIND_USERNAME come first.</summary>
     public static string? Setting(PatroniOnNode own, string user, string key) =>
         own.Text(user, key) ?? own.Text("postgresql", "authentication", user, key) ?? own.Text("postgresql", user, key);

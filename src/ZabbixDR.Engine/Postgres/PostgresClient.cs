@@ -79,6 +79,9 @@ public class PostgresClient(PostgresSettings settings)
     private readonly IdleSessions _idle =
         new((node, stop) => PostgresSession.OpenAsync(node, settings, MaintenanceDatabase, stop));
 
+    /// <summary>Replaces peer authentication in <see cref="OpenAsync"/> and <see cref="ReadInAsync"/>.</summary>
+    internal BorrowedLogin? Login { get; init; }
+
     /// <summary>Closes the sessions that are kept between queries.</summary>
     public Task CloseIdleAsync() => _idle.CloseAsync();
 
@@ -90,7 +93,7 @@ public class PostgresClient(PostgresSettings settings)
     /// <param name="database">The database; null for Zabbix's database in the topology.</param>
     /// <param name="cancellation">Ends the wait.</param>
     public Task<PostgresSession> OpenAsync(INode node, string? database, CancellationToken cancellation) =>
-        PostgresSession.OpenAsync(node, settings, database ?? settings.Database, cancellation);
+        PostgresSession.OpenAsync(node, settings, database ?? settings.Database, cancellation, Login);
 
     /// <summary>Reads from Zabbix's database on the node.</summary>
     internal virtual Task<T> ReadInDatabaseAsync<T>(

@@ -12,6 +12,9 @@ internal static class PostgresErrors
     /// <summary>The error id if the server is starting, stopping or recovering.</summary>
     public const string NotAcceptingId = nameof(PostgresNotAccepting);
 
+    /// <summary>The error id if the server refuses the login.</summary>
+    public const string LoginRefusedId = nameof(PostgresLoginRefused);
+
     /// <summary>The id of the error where the server lacks the database.</summary>
     public const string DatabaseMissingId = nameof(DatabaseMissing);
 
@@ -67,9 +70,9 @@ internal static class PostgresErrors
     /// <error>PostgreSQL refused the login.</error>
     private static DrException PostgresLoginRefused(INode node, string tried, Exception cause) => DrException.Of(
         DrErrorKind.Authentication, node.Name, tried, Answer(cause),
-        "pg_hba.conf must allow peer authentication for the operating-system user in postgres.user: "
-            + "local all postgres peer. postgres.monitorUser needs such a line too, "
-            + "above any that asks for a password.",
+        "pg_hba.conf needs the line \"local all postgres peer\" for the user in postgres.user, above any line that asks "
+            + "for a password. Test-DrTopology prints the command that adds it. If you use postgres.monitorUser, that "
+            + "user needs such a line too.",
         cause);
 
     /// <error>The database role lacks a privilege.</error>

@@ -31,10 +31,14 @@ public sealed class PostgresSession : IAsyncDisposable
 
     /// <summary>Opens a read-only session.</summary>
     internal static async Task<PostgresSession> OpenAsync(
-        INode node, PostgresSettings settings, string database, CancellationToken cancellation)
+        INode node,
+        PostgresSettings settings,
+        string database,
+        CancellationToken cancellation,
+        BorrowedLogin? login = null)
     {
-        var socket = await RelayedSocket.OpenAsync(node, settings, cancellation).ConfigureAwait(false);
-        var source = DataSource(ConnectionString(socket.Directory, settings, database, node.Limits));
+        var socket = await RelayedSocket.OpenAsync(node, settings, cancellation, login?.Host).ConfigureAwait(false);
+        var source = DataSource(ConnectionString(socket.Directory, settings, database, node.Limits), login);
         try
         {
             var connection = await source.OpenConnectionAsync(cancellation).ConfigureAwait(false);
@@ -47,7 +51,8 @@ public sealed class PostgresSession : IAsyncDisposable
             cancellation.ThrowIfCancellationRequested();
             if (error is NpgsqlException or TimeoutException)
             {
-                throw PostgresErrors.From(node, $"Opening database {database} as {settings.Reader}", error);
+                var role = login?.Role ?? settings.Reader;
+                throw PostgresErrors.From(node, $"Opening database {database} as {role}", error);
             }
 
             throw;
@@ -134,12 +139,35 @@ public sealed class PostgresSession : IAsyncDisposable
     private bool IsFailure(Exception error) => error is NpgsqlException or TimeoutException
         || (error is InvalidOperationException or IOException && _connection.State != ConnectionState.Open);
 
-    private static NpgsqlDataSource DataSource(string connection)
+    private static NpgsqlDataSource DataSource(string connection, BorrowedLogin? login)
     {
         var builder = new NpgsqlDataSourceBuilder(connection);
         // Only built-in types are read, so the driver need not query the server for other types first.
         builder.ConfigureTypeLoading(types => types.EnableTypeLoading(false));
+        if (login is not null)
+        {
+            Borrow(builder, login);
+        }
+
         return builder.Build();
+    }
+
+    // A hostssl rule needs TLS. SSH already protects the connection, which never leaves the server's node.
+    private static void Borrow(NpgsqlDataSourceBuilder builder, BorrowedLogin login)
+    {
+        var connection = builder.ConnectionStringBuilder;
+        connection.Username = login.Role;
+        if (login.Password?.Reveal() is [_, ..] password)
+        {
+            (connection.Password, connection.RequireAuth) = (password, "None,Password,MD5,ScramSHA256");
+        }
+
+        if (login.Host is not null)
+        {
+            connection.SslMode = SslMode.Prefer;
+            builder.UseSslClientAuthenticationOptionsCallback(tls =>
+                (tls.TargetHost, tls.ClientCertificates, tls.ClientCertificateContext) = (login.Host, null, null));
+        }
     }
 
     // The client's limits are higher than the server's, so that the server's own message is shown.

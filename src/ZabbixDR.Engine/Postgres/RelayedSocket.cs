@@ -15,6 +15,7 @@ internal sealed class RelayedSocket : IAsyncDisposable
     private const int LongestSocketPath = 103;
     private readonly INode _node;
     private readonly PostgresSettings _settings;
+    private readonly string? _host;
     private readonly DirectoryInfo _folder;
     private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
     private readonly CancellationTokenSource _stop = new();
@@ -22,10 +23,11 @@ internal sealed class RelayedSocket : IAsyncDisposable
     private readonly Task _accepting;
     private Stream? _first;
 
-    private RelayedSocket(INode node, PostgresSettings settings, Stream first)
+    private RelayedSocket(INode node, PostgresSettings settings, string? host, Stream first)
     {
         _node = node;
         _settings = settings;
+        _host = host;
         _first = first;
         // CreateTempSubdirectory creates it with mode 0700.
         _folder = System.IO.Directory.CreateTempSubdirectory("zabbixdr-");
@@ -53,18 +55,18 @@ internal sealed class RelayedSocket : IAsyncDisposable
 
     /// <summary>
     /// Connects to the server's socket and then listens. The connection comes first, so that a refusal gets its own
-    /// error.
+    /// error. With a host, it connects from the node to the server's TCP port at that address instead.
     /// </summary>
     /// <exception cref="DrException">
     /// <c>PostgresNotRunning</c>, <c>TemporaryPathTooLong</c>, and those of <see cref="SocketRelay"/>.
     /// </exception>
     public static async Task<RelayedSocket> OpenAsync(
-        INode node, PostgresSettings settings, CancellationToken cancellation)
+        INode node, PostgresSettings settings, CancellationToken cancellation, string? host = null)
     {
-        var first = await ConnectAsync(node, settings, cancellation).ConfigureAwait(false);
+        var first = await ConnectAsync(node, settings, host, cancellation).ConfigureAwait(false);
         try
         {
-            return new RelayedSocket(node, settings, first);
+            return new RelayedSocket(node, settings, host, first);
         }
         catch
         {
@@ -92,8 +94,13 @@ internal sealed class RelayedSocket : IAsyncDisposable
     private static string SocketName(PostgresSettings settings) => $".s.PGSQL.{settings.Port}";
 
     private static async Task<Stream> ConnectAsync(
-        INode node, PostgresSettings settings, CancellationToken cancellation)
+        INode node, PostgresSettings settings, string? host, CancellationToken cancellation)
     {
+        if (host is not null)
+        {
+            return await SocketRelay.ConnectTcpAsync(node, host, settings.Port, cancellation).ConfigureAwait(false);
+        }
+
         var path = $"{settings.SocketDirectory}/{SocketName(settings)}";
         try
         {
@@ -129,7 +136,7 @@ internal sealed class RelayedSocket : IAsyncDisposable
             await using (near.ConfigureAwait(false))
             {
                 var far = Interlocked.Exchange(ref _first, null)
-                    ?? await ConnectAsync(_node, _settings, _stop.Token).ConfigureAwait(false);
+                    ?? await ConnectAsync(_node, _settings, _host, _stop.Token).ConfigureAwait(false);
                 await using (far.ConfigureAwait(false))
                 {
                     // Reads from the far side end only when it is closed, so the end of either side closes both.

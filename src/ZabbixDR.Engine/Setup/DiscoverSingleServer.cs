@@ -32,7 +32,13 @@ internal sealed class DiscoverSingleServer(DiscoveryRequest request, DiscoveredD
             return null;
         }
 
-        var (postgres, archiveCommand) = await ReadServerAsync(node, instance, cancellation).ConfigureAwait(false);
+        var login = new DiscoverLogin(found, node, instance.Settings);
+        var server = await login.IsRefusedAsync(cancellation).ConfigureAwait(false)
+            ? await ReadFilesAsync(node, instance.Settings, cancellation).ConfigureAwait(false)
+            : await AskAsync(node, instance.Settings, cancellation).ConfigureAwait(false);
+        var postgres = await CheckServerAsync(node, instance, server, cancellation).ConfigureAwait(false);
+        var client = await login.OfSingleServerAsync(node == found.Ssh.First ? zabbix : null, cancellation)
+            .ConfigureAwait(false);
         await AddAsync(node, NodeRole.Postgres, cancellation).ConfigureAwait(false);
         if (zabbix is not null)
         {
@@ -40,10 +46,10 @@ internal sealed class DiscoverSingleServer(DiscoveryRequest request, DiscoveredD
         }
 
         var pooler = await DiscoverPooler.OrWarnAsync(found, [node], cancellation).ConfigureAwait(false);
-        var (settings, database) = await new DiscoverZabbix(found, node, postgres) { Known = zabbix }
+        var (settings, database) = await new DiscoverZabbix(found, node, postgres, client) { Known = zabbix }
             .RunAsync(cancellation).ConfigureAwait(false);
         var backups = await new DiscoverPgBackRest(found, postgres)
-            .OfSingleServerAsync(node, archiveCommand, cancellation).ConfigureAwait(false);
+            .OfSingleServerAsync(node, server.Command, cancellation).ConfigureAwait(false);
         var nodes = DiscoveredLayout.Of(found.Hosts).Nodes;
         return new DrTopology
         {
@@ -59,21 +65,33 @@ internal sealed class DiscoverSingleServer(DiscoveryRequest request, DiscoveredD
         };
     }
 
-    private async Task<(PostgresSettings, string ArchiveCommand)> ReadServerAsync(
-        INode node, RunningInstance instance, CancellationToken cancellation)
+    private static async Task<Server> ReadFilesAsync(INode node, PostgresSettings running, CancellationToken stop)
     {
-        var running = instance.Settings;
+        var files = await ServerSettings.ReadAsync(node, running.User, running.DataDirectory!, stop)
+            .ConfigureAwait(false);
+        var isStandby = await ServerSettings.IsStandbyAsync(node, running, stop).ConfigureAwait(false);
+        return new(files.ConfigFile, files.ArchiveCommand, isStandby, Primary: "", Standbys: []);
+    }
+
+    private static async Task<Server> AskAsync(INode node, PostgresSettings running, CancellationToken cancellation)
+    {
         var facts = await new PostgresClient(running).ReadInAsync(
             node,
             Psql.MaintenanceDatabase,
             (session, stop) => session.QueryAsync(
                 "Reading PostgreSQL's settings",
                 Facts,
-                row => (File: row.SafeString(0), Command: row.SafeString(1), IsStandby: row.GetBoolean(2),
+                row => new Server(File: row.SafeString(0), Command: row.SafeString(1), IsStandby: row.GetBoolean(2),
                     Primary: row.SafeString(3), Standbys: row.GetFieldValue<string[]>(4)),
                 stop),
             cancellation).ConfigureAwait(false);
-        var (server, config) = (facts[0], AsOwner.FolderOf(facts[0].File));
+        return facts[0];
+    }
+
+    private async Task<PostgresSettings> CheckServerAsync(
+        INode node, RunningInstance instance, Server server, CancellationToken cancellation)
+    {
+        var (running, config) = (instance.Settings, AsOwner.FolderOf(server.File));
         var manager = await ForeignManager.FindAsync(node, running.DataDirectory!, config, running.User, cancellation)
             .ConfigureAwait(false);
         if (manager?.Refusal(node.Name) is { } refusal)
@@ -103,7 +121,7 @@ internal sealed class DiscoverSingleServer(DiscoveryRequest request, DiscoveredD
                 + "rebuild it by hand.");
         }
 
-        return (postgres, server.Command);
+        return postgres;
     }
 
     private async Task AddAsync(INode node, NodeRole role, CancellationToken cancellation)
@@ -120,4 +138,6 @@ internal sealed class DiscoverSingleServer(DiscoveryRequest request, DiscoveredD
         "Looking for Zabbix's database",
         primary.Length > 0 ? $"PostgreSQL there is a standby of {primary}" : "PostgreSQL there is in recovery",
         "Name the host of the primary with -FromNode.");
+
+    private sealed record Server(string File, string Command, bool IsStandby, string Primary, string[] Standbys);
 }

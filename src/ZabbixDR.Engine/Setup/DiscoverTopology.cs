@@ -78,7 +78,9 @@ public static class DiscoverTopology
         patroni = await cluster.AddTlsAsync(patroni, servers, cancellation).ConfigureAwait(false);
         var pooler = await DiscoverPooler.OrWarnAsync(found, servers.Prepend(node).Distinct(), cancellation)
             .ConfigureAwait(false);
-        var search = new DiscoverZabbix(found, node, postgres);
+        var client = await new DiscoverLogin(found, node, postgres)
+            .OfClusterAsync(file, cluster.Dynamic, servers, cancellation).ConfigureAwait(false);
+        var search = new DiscoverZabbix(found, node, postgres, client);
         var (zabbix, database) = await search.RunAsync(cancellation).ConfigureAwait(false);
         var backups = await new DiscoverPgBackRest(found, postgres).RunAsync(servers, cancellation)
             .ConfigureAwait(false);

@@ -5,7 +5,12 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Setup;
 
 /// <summary>Discovers Zabbix's database, the servers that it lists, and their way to it.</summary>
-internal sealed class DiscoverZabbix(DiscoveredDeployment found, INode databaseNode, PostgresSettings postgres)
+/// <param name="found">The discovery.</param>
+/// <param name="databaseNode">A node with PostgreSQL.</param>
+/// <param name="postgres">Its server.</param>
+/// <param name="client">Its client; null if no login works, which the user knows already.</param>
+internal sealed class DiscoverZabbix(
+    DiscoveredDeployment found, INode databaseNode, PostgresSettings postgres, PostgresClient? client)
 {
     private const string Databases = "SELECT datname::text FROM pg_database "
         + "WHERE datallowconn AND NOT datistemplate ORDER BY datname <> 'zabbix', datname";
@@ -25,7 +30,7 @@ internal sealed class DiscoverZabbix(DiscoveredDeployment found, INode databaseN
     public async Task<(ZabbixSettings?, string Database)> RunAsync(CancellationToken cancellation)
     {
         _settings = Known?.Settings ?? _settings;
-        var database = await found.OrWarnAsync(
+        var database = client is null ? null : await found.OrWarnAsync(
             "nodes",
             "The Zabbix servers could not be read from the database; add them to the file.",
             () => SearchAsync(cancellation)).ConfigureAwait(false);
@@ -37,7 +42,7 @@ internal sealed class DiscoverZabbix(DiscoveredDeployment found, INode databaseN
     /// <exception cref="DrException">Those of <see cref="PostgresClient"/>.</exception>
     public static async Task<IReadOnlyList<ZabbixHaNode>> ReadServersAsync(
         INode node, PostgresSettings postgres, string? database, CancellationToken cancellation) =>
-        (await FindAsync(node, postgres, database, cancellation).ConfigureAwait(false))?.Servers ?? [];
+        (await FindAsync(node, new(postgres), database, cancellation).ConfigureAwait(false))?.Servers ?? [];
 
     /// <summary>
     /// The servers that exist. Zabbix keeps the row of a server that was renamed, or ran alone before.
@@ -50,10 +55,9 @@ internal sealed class DiscoverZabbix(DiscoveredDeployment found, INode databaseN
         server.Status is ZabbixHaStatus.Active or ZabbixHaStatus.Standby;
 
     private static async Task<(string Name, IReadOnlyList<ZabbixHaNode> Servers)?> FindAsync(
-        INode node, PostgresSettings postgres, string? database, CancellationToken stop)
+        INode node, PostgresClient client, string? database, CancellationToken stop)
     {
         DrException? first = null;
-        var client = new PostgresClient(postgres);
         var names = database is null
             ? await ListAsync(client, node, Psql.MaintenanceDatabase, Databases, stop).ConfigureAwait(false)
             : [database];
@@ -75,7 +79,7 @@ internal sealed class DiscoverZabbix(DiscoveredDeployment found, INode databaseN
 
     private async Task<string?> SearchAsync(CancellationToken cancellation)
     {
-        if (await FindAsync(databaseNode, postgres, Known?.Startup["DBName"], cancellation).ConfigureAwait(false)
+        if (await FindAsync(databaseNode, client!, Known?.Startup["DBName"], cancellation).ConfigureAwait(false)
             is not var (name, servers))
         {
             return null;
@@ -87,8 +91,7 @@ internal sealed class DiscoverZabbix(DiscoveredDeployment found, INode databaseN
 
     private async Task AddAsync(string database, IReadOnlyList<ZabbixHaNode> servers, CancellationToken cancellation)
     {
-        var client = new PostgresClient(postgres);
-        ClientAddresses = await ListAsync(client, databaseNode, database, Clients, cancellation).ConfigureAwait(false);
+        ClientAddresses = await ListAsync(client!, databaseNode, database, Clients, cancellation).ConfigureAwait(false);
         foreach (var server in Current(servers).Where(one => one.Name != Known?.Startup.File.HaName))
         {
             await AddAsync(server, ClientAddresses, cancellation).ConfigureAwait(false);
@@ -97,7 +100,7 @@ internal sealed class DiscoverZabbix(DiscoveredDeployment found, INode databaseN
         var proxies = await found.OrWarnAsync(
             "nodes",
             "The proxies could not be read from the database; add them to the file.",
-            async () => await client.ReadInAsync(databaseNode, database, ProxyAddresses.ReadAsync, cancellation)
+            async () => await client!.ReadInAsync(databaseNode, database, ProxyAddresses.ReadAsync, cancellation)
                 .ConfigureAwait(false)).ConfigureAwait(false);
         await DiscoverProxies.RunAsync(found, proxies ?? [], cancellation).ConfigureAwait(false);
     }

@@ -76,9 +76,16 @@ internal sealed class FindZabbixInstance(DiscoveredHosts ssh, InstalledZabbix? z
             .Max(server => (DateTimeOffset?)server.LastAccess);
     }
 
-    private static async Task<bool> IsStandbyAsync(INode node, RunningInstance instance, CancellationToken stop) =>
-        await Psql.OnCluster(instance.Settings, "SELECT pg_is_in_recovery()").ReadAsync(node, stop)
-            .ConfigureAwait(false) is ['t', ..];
+    private static async Task<bool> IsStandbyAsync(INode node, RunningInstance instance, CancellationToken stop)
+    {
+        // pg_hba may lack the peer login.
+        var server = instance.Settings;
+        var query = Psql.OnCluster(server, "SELECT pg_is_in_recovery()") with { NeverAsksForPassword = true };
+        var answer = await DrException.UnlessAbsentAsync(() => query.ReadAsync(node, stop)).ConfigureAwait(false);
+        return answer is null
+            ? await ServerSettings.IsStandbyAsync(node, server, stop).ConfigureAwait(false)
+            : answer is ['t', ..];
+    }
 
     /// <error>Zabbix's DBHost does not lead to a running PostgreSQL server that SSH reaches.</error>
     private DrException ZabbixDatabaseNotFound(InstalledZabbix installed, string finding) => DrException.Of(

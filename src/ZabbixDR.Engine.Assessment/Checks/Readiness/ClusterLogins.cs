@@ -36,17 +36,6 @@ internal sealed class ClusterLogins : LoginCheck
             ? new(LoginOutcome.Refused, $"{option} is {path}, and the server's data directory is {result.Text}")
             : result;
 
-    /// <summary>The address that Patroni takes for its own server, from postgresql.listen.</summary>
-    internal static string LocalHost(string? listen)
-    {
-        var colon = listen?.LastIndexOf(':') ?? -1;
-        var hosts = (colon > 0 ? listen![..colon] : listen ?? "localhost").Split(',').Select(
-            host => host.Trim(' ', '[', ']')).ToList();
-        return hosts.Exists(host => host is "*" or "0.0.0.0" or "::" or "127.0.0.1" or "localhost")
-            ? "localhost"
-            : hosts[0];
-    }
-
     protected override Task<NodeFact<LoginTrial[]>[]> ReadAsync(
         CheckContext context, DeploymentState state, CancellationToken cancellation)
     {
@@ -101,7 +90,7 @@ internal sealed class ClusterLogins : LoginCheck
 
         var listen = own.Text("postgresql", "listen");
         var address = new DatabaseAddress(
-            PatroniWords.IsTrue(usesSocket) ? postgres.SocketDirectory : LocalHost(listen),
+            PatroniWords.IsTrue(usesSocket) ? postgres.SocketDirectory : PatroniLogins.LocalHost(listen),
             PatroniFile.HostAndPort(listen).Port ?? postgres.Port);
         var login = PatroniLogins.Of(own, "superuser", address, PatroniLogins.Database(postgres, own));
         var subject = $"Patroni's superuser login to PostgreSQL on {node.Name} ({address})";

@@ -1,6 +1,11 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation.SingleServer;
+using ZabbixDR.Engine.Patroni.Config;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Setup;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Settings;
 
@@ -38,9 +43,42 @@ internal static class LoginTrials
 
         async Task OpenDatabaseAsync()
         {
-            var session = await deployment.Postgres.OpenAsync(node, null, cancellation).ConfigureAwait(false);
-            await session.DisposeAsync().ConfigureAwait(false);
+            try
+            {
+                var session = await deployment.Postgres.OpenAsync(node, null, cancellation).ConfigureAwait(false);
+                await session.DisposeAsync().ConfigureAwait(false);
+            }
+            catch (DrException failure) when (failure.Id == PostgresErrors.LoginRefusedId)
+            {
+                var line = LocalLoginAdvice.Line(deployment.Topology.Postgres!.Reader);
+                var (advice, _) = await DrException.TryAsync(() => AdviseAsync(deployment, node, cancellation))
+                    .ConfigureAwait(false);
+                var command = advice is null ? "" : $" {LocalLoginAdvice.Text([(node.Name, advice)])}";
+                throw failure.WithOnly($"pg_hba needs the line \"{line}\" at its top.{command}");
+            }
         }
+    }
+
+    // The login of postgres.monitorUser cannot read the server's files.
+    private static async Task<LocalLoginAdvice?> AdviseAsync(
+        DeploymentSession deployment, INode node, CancellationToken stop)
+    {
+        if (deployment.Topology is not { Postgres: { MonitorUser: null } postgres } topology)
+        {
+            return null;
+        }
+
+        var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, stop).ConfigureAwait(false));
+        var server = postgres with { DataDirectory = paths.PostgresDataDirectory };
+        if (await PatroniOnNode.ReadAsync(topology, node, stop).ConfigureAwait(false) is not { } own)
+        {
+            return await LocalLoginAdvice.ReadAsync(node, server, null, null, stop).ConfigureAwait(false);
+        }
+
+        var (dynamic, _) = await DrException.TryAsync(() => deployment.Patroni.GetConfigurationAsync(node, stop))
+            .ConfigureAwait(false);
+        return await LocalLoginAdvice.ReadAsync(node, server, new(node, paths.PatroniUnit, own), dynamic, stop)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Tries the API token at each frontend, if the file has one.</summary>

@@ -100,7 +100,7 @@ public sealed class LoginTests
     [InlineData("10.0.0.1,10.0.0.2:5432", "10.0.0.1")]
     [InlineData("[fd00::1]:5432", "fd00::1")]
     public void Patroni_connects_to_its_server_at_a_listen_address(string listen, string host) =>
-        Assert.Equal(host, ClusterLogins.LocalHost(listen));
+        Assert.Equal(host, Engine.Cluster.PatroniLogins.LocalHost(listen));
 
     [Theory]
     [InlineData("pw")]
