@@ -122,14 +122,24 @@ internal sealed class NodeComparison(DrTopology topology)
         };
     }
 
+    private static DrCheck Compare(string node, Setting setting)
+    {
+        var check = Comparison.Same(setting.CheckId!, node, setting.Stated, setting.Value);
+        return setting is not { CheckId: PgBackRestFileId, Value: null } ? check : check with
+        {
+            Finding = $"pgBackRest is not set up on this node: there is no {setting.Stated}",
+            Remediation = "Run Install-PgBackRestConfiguration. If the file is elsewhere, set pgbackrest.configFile in "
+                + "the topology file.",
+        };
+    }
+
     private IEnumerable<DrCheck> Compare(NodeSettings node)
     {
         return
         [
             .. from setting in node.Settings
                where setting.CheckId is not null
-               select Of(
-                   setting.Repository, Comparison.Same(setting.CheckId!, node.Name, setting.Stated, setting.Value)),
+               select Of(setting.Repository, Compare(node.Name, setting)),
             .. from repository in node.Repositories
                from check in RetentionComparison.Of(node.Name, repository.Stated, repository.File)
                select Of(repository.Stated.Number, check),

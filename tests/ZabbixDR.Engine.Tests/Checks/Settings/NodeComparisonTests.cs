@@ -20,4 +20,18 @@ public sealed class NodeComparisonTests
         Assert.Contains(checks, check => check.Id == "pgbackrest.repository");
         Assert.DoesNotContain(checks, check => check.Id == "pgbackrest.repository.bucket");
     }
+
+    [Fact]
+    public async Task A_missing_file_of_pgBackRest_names_the_command_that_writes_it()
+    {
+        var topology = SimulatedTopology.Of;
+        var node = new TextNode(topology.Nodes.First(node => node.Name == "pg-a"), ("/etc/os-release", "ID=debian\n"));
+
+        var checks = await new NodeComparison(topology).RunAsync(node, CancellationToken.None);
+
+        var check = Assert.Single(checks, check => check.Id == "pgbackrest.configFile");
+        Assert.Equal((CheckStatus.Fail, "absent"), (check.Status, check.Actual));
+        Assert.StartsWith("pgBackRest is not set up", check.Finding, StringComparison.Ordinal);
+        Assert.Contains("Install-PgBackRestConfiguration", check.Remediation, StringComparison.Ordinal);
+    }
 }
