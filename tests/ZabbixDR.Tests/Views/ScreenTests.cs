@@ -11,6 +11,9 @@ public sealed class ScreenTests
     private const string Advice = "Give its view one TableRowEntry, one ListEntry, or a script that returns lines. "
         + "Do not pad, cut or wrap text there: staging does that (FitViews.xslt).";
 
+    private const string Patroni =
+        "PatroniConfiguration]@{ Parameters = $none; RecoveryConf = $none; SynchronousNodeCount = 1";
+
     [Theory]
     [InlineData("", "zabbix-db-01.frankfurt.example.org", "")]
     [InlineData("it is in ", "zabbix-config-production-frankfurt-am-main-20260314T030000Z.tar.gz.enc", " since then")]
@@ -101,6 +104,36 @@ public sealed class ScreenTests
         var lines = Show(session, "1..2 | ForEach-Object { [ZabbixDR.DrCheck]@{ Id = 'x' } | Out-Host }", null);
 
         Assert.Equal(2, lines.Count(line => line.StartsWith("Status", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("DrNode]@{ Name = 'a'; Roles = [ZabbixDR.NodeRole[]]('Postgres', 'Etcd'); Address = 'Z' }", "Address")]
+    [InlineData("DrConfigurationBackup]@{ Status = 'NotEncrypted'; Size = 999999; Path = 'Z' }", "Name")]
+    public void A_long_value_does_not_shift_the_next_columns(string result, string label)
+    {
+        using var session = ModuleSession.Open();
+
+        var lines = Show(session, $"[ZabbixDR.{result}", null).FindAll(line => line.Length > 0);
+
+        Assert.Equal(lines[0].IndexOf(label, StringComparison.Ordinal), lines[2].IndexOf('Z'));
+    }
+
+    [Theory]
+    [InlineData("DrScenario]@{ Alone = 'nothing' }", "If you wait : nothing\n")]
+    [InlineData("DrNode]@{ Roles = [ZabbixDR.NodeRole[]]('Postgres', 'Etcd') }", " Etcd\n")]
+    [InlineData("DrConfigurationBackup]@{ Node = 'repo1'; Status = 'Unread' }", " (not tested) ")]
+    [InlineData("PgBackRestConfiguration]@{ Node = 'a' }", " Stanza in repo Not yet in ")]
+    [InlineData($"{Patroni} }}", "Sync       : off\n")]
+    [InlineData($"{Patroni}; SynchronousMode = 'On' }}", "Sync       : on, synchronous_node_count 1\n")]
+    [InlineData($"{Patroni} }}", "use_pg_rewind not set,")]
+    public void A_view_says_what_a_value_means(string result, string expected)
+    {
+        using var session = ModuleSession.Open();
+        const string None = "$none = [Collections.Generic.Dictionary[string, string]]::new()";
+
+        var lines = Show(session, $"{None}; [ZabbixDR.{result}", null);
+
+        Assert.Contains(expected, string.Join('\n', lines) + "\n", StringComparison.Ordinal);
     }
 
     [Fact]

@@ -14,8 +14,9 @@ namespace ZabbixDR.Commands.Configuration;
 /// <para>It lists the archives that Backup-DrConfiguration wrote for this deployment: in configuration.directory on the
 /// management host, and in configuration.nodeDirectory on the nodes in configuration.copies.</para>
 /// <para>It reads the manifest of each archive on the management host. An encrypted archive is authenticated first, so
-/// one that was changed is Damaged. Copies on nodes are listed and not opened: they are Unread. A node that cannot be
-/// queried is an error; the other locations are still listed.</para>
+/// one that was changed is Damaged. Copies on nodes and in repositories are listed and not opened. Their Status is
+/// Unread, which the table shows as "(not tested)". A node that cannot be queried is an error; the others are still
+/// listed.</para>
 /// <para>They are sorted by the time in their names. An archive with a time in the future was made while a clock was
 /// wrong, and is listed last.</para>
 /// <para>After them come the archives of a backup script, zabbix-config-YYYYMMDD_HHMMSS.tar.gz: in the same directory

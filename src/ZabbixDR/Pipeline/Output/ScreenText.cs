@@ -91,8 +91,8 @@ public static partial class ScreenText
         Terminal.IsScreen(host) ? Terminal.Wrap(text, ColumnsOf(host) - start) : text;
 
     /// <summary>
-    /// A row of a table. A cell that is longer than its column moves the next ones to the right. An indented last line
-    /// of the first cell goes below the row.
+    /// A row of a table. A cell that is longer than its column moves the next ones to the right, unless it is a list
+    /// whose items fit: these continue below the row. An indented last line of the first cell goes below the row too.
     /// </summary>
     /// <param name="host">The session's host.</param>
     /// <param name="widths">The widths, as for the header.</param>
@@ -107,6 +107,7 @@ public static partial class ScreenText
         var (columns, start) = (ColumnsOf(host), 0);
         var (row, indent) = (new ScreenLines(columns), Math.Min(Math.Abs(widths[0]) + 1, DeepestIndent));
         var first = cells[0].Split("\n  ", 2);
+        var below = new List<(int Start, string[] Items)>();
         foreach (var (width, cell) in widths.Zip([first[0], .. cells[1..]]))
         {
             if (start + Math.Abs(width) > Math.Max(columns, UsualColumns))
@@ -116,7 +117,14 @@ public static partial class ScreenText
 
             if (width != 0)
             {
-                var text = cell.ReplaceLineEndings(", ");
+                var items = ScreenLines.Split(cell);
+                var text = string.Join(", ", items);
+                if (ScreenLines.Length(text) > width && items.All(item => ScreenLines.Length(item) <= width))
+                {
+                    text = items[0];
+                    below.Add((start, items[1..]));
+                }
+
                 row.Add(text, width < 0 ? start - width - ScreenLines.Length(text) : start, indent);
             }
             else if (row.RoomAt(start) >= Math.Min(Readable, ScreenLines.Split(cell).Max(ScreenLines.Length)))
@@ -132,6 +140,7 @@ public static partial class ScreenText
             start += Math.Abs(width) + 1;
         }
 
+        AddBelow(row, below);
         if (first is [_, var remark])
         {
             row.Break();
@@ -166,6 +175,18 @@ public static partial class ScreenText
         lines.Add(line, 0, Lead().Match(line).Length);
         return lines.ToString();
     }));
+
+    private static void AddBelow(ScreenLines row, List<(int Start, string[] Items)> columns)
+    {
+        for (var line = 0; columns.Exists(column => line < column.Items.Length); line++)
+        {
+            row.Break();
+            foreach (var (start, items) in columns.Where(column => line < column.Items.Length))
+            {
+                row.Add(items[line], start, start);
+            }
+        }
+    }
 
     private static int ColumnsOf(PSHost host)
     {
