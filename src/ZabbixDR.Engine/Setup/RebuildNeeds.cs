@@ -11,6 +11,9 @@ namespace ZabbixDR.Engine.Setup;
 /// <summary>What a rebuild needs besides the files of the repository.</summary>
 internal sealed class RebuildNeeds(DrTopology topology, SessionAccess session, Secret key)
 {
+    /// <summary>Whether a key in ~/.ssh or in the agent has just opened a host.</summary>
+    public bool HasDefaultSshKey { get; init; }
+
     /// <summary>What the text of the topology names, and this machine lacks.</summary>
     public IEnumerable<string> OfThisMachine(string text)
     {
@@ -33,7 +36,7 @@ internal sealed class RebuildNeeds(DrTopology topology, SessionAccess session, S
             }
         }
 
-        if (topology.Access.IdentityFile is null && topology.Nodes.Any(node => !node.IsLocal))
+        if (topology.Access.IdentityFile is null && !HasDefaultSshKey && topology.Nodes.Any(node => !node.IsLocal))
         {
             yield return "access: an SSH key for the nodes, in ~/.ssh or in the agent";
         }

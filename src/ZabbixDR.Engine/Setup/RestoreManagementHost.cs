@@ -40,6 +40,9 @@ public sealed class RestoreManagementHost : IAsyncDisposable
         _repository = new(_ssh.First, request.RunAs, 1, StorageOptions.Of(request.Options));
     }
 
+    /// <summary>What the user should know before the folder is written; null if there is nothing.</summary>
+    public string? Warning => WarningFor(_request.Folder, OperatingSystem.IsWindows());
+
     /// <summary>Finds and verifies the newest topology. Writes nothing.</summary>
     /// <returns>What would be written, for the question.</returns>
     /// <exception cref="DrException">
@@ -96,7 +99,10 @@ public sealed class RestoreManagementHost : IAsyncDisposable
             }
         }
 
-        var needs = new RebuildNeeds(topology, _session, _request.Key);
+        var needs = new RebuildNeeds(topology, _session, _request.Key)
+        {
+            HasDefaultSshKey = _request.Access.IdentityFile is null && !_ssh.First.Definition.IsLocal,
+        };
         var host = new DrManagementHost
         {
             Path = topology.Path,
@@ -125,6 +131,12 @@ public sealed class RestoreManagementHost : IAsyncDisposable
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _ssh.DisposeAsync();
+
+    // On Windows, a file inherits the permissions of its folder. Elsewhere each file gets mode 0600.
+    internal static string? WarningFor(string folder, bool isWindows) => isWindows && Directory.Exists(folder)
+        ? $"The folder {folder} exists, so the passwords and keys that are written there inherit its permissions. "
+            + "Check with icacls that only you can read it, or name a new folder."
+        : null;
 
     private static DateTimeOffset? TimeOf(PlacedFile file) => ArchiveName.AnyTimeOf(file.Name);
 
@@ -186,7 +198,8 @@ public sealed class RestoreManagementHost : IAsyncDisposable
                 WholeFile.Write(Here(path), content, replace: false, UnixFileMode.UserRead | UnixFileMode.UserWrite);
             }
 
-            return [.. _copy.Files.Keys.Select(Here)];
+            var keys = new GivenKeys(_request).Put(topology);
+            return [.. _copy.Files.Keys.Select(Here), .. keys];
         }
         catch (Exception error) when (FileErrors.Knows(error))
         {

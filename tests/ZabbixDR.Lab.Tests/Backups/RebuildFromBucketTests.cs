@@ -100,7 +100,7 @@ public sealed class RebuildFromBucketTests(LabFixture fixture, ITestOutputHelper
     // File.Copy fails if the repository has brought one of them back.
     private void CopySshLogin(string folder)
     {
-        File.Copy($"{Lab.OperatorFolder}/id_ed25519", $"{folder}/id_ed25519");
+        File.Copy($"{Lab.OperatorFolder}/id_ed25519", $"{folder}/id_ed25519", overwrite: true);
         File.Copy($"{Lab.OperatorFolder}/known_hosts", $"{folder}/known_hosts");
     }
 

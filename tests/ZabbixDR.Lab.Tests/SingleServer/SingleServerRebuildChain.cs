@@ -25,7 +25,7 @@ public abstract class SingleServerRebuildChain(LabFixture fixture) : SingleServe
         Run($"Restore-DrManagementHost {folder} {Lab.Plan.FirstServer.Address} {topology.PgBackRest!.Repository.Path} "
             + $"-Key file:{key} -User zabbixdr -IdentityFile {Lab.OperatorFolder}/id_ed25519 "
             + $"-KnownHostsFile {Lab.OperatorFolder}/known_hosts");
-        File.Copy(key, topology.Configuration.Key.Name, overwrite: true);
+        Assert.Equal(File.ReadAllText(key).Trim(), File.ReadAllText(topology.Configuration.Key.Name));
         ConnectToNewHost(change);
         var runs = Run("Restore-DrCluster");
 

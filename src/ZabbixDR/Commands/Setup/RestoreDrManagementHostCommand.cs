@@ -15,7 +15,8 @@ namespace ZabbixDR.Commands.Setup;
 /// configuration, and the repository's passphrase is not needed.</para>
 /// <para>It writes the topology file, the certificates and file: secrets that it names, all configuration archives and
 /// the newest etcd snapshot. What lay outside the topology's folder is in its subfolder moved, and the file names it
-/// there. ToSupply lists what you must add, such as the SSH key. Hosts lists what new hosts need.</para>
+/// there. If the topology names configuration.key or the SSH key as a file in that folder, it writes -Key and
+/// -IdentityFile there too. ToSupply lists what you must still add. Hosts lists what new hosts need.</para>
 /// <para>It overwrites nothing, and changes nothing on the host or in the repository. Each file is verified with the
 /// key before it is written. A changed archive or snapshot is an error, and the others are still restored.</para>
 /// </remarks>
@@ -119,6 +120,11 @@ public sealed class RestoreDrManagementHostCommand : AccessCmdlet
         };
         await using var restore = new RestoreManagementHost(request, _session);
         var action = await restore.PrepareAsync(cancellation);
+        if (restore.Warning is { } warning)
+        {
+            WriteWarning(warning);
+        }
+
         if (Ask(() => ShouldProcess(request.Folder, action)))
         {
             using var progress = Progress("Fetching the copies from the repository");
