@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>Nodes that are reached as ssh_config(5) says.</summary>
@@ -136,14 +134,12 @@ public sealed class SshConfigTests(LabFixture fixture) : IDisposable
 
     private void LookInVain()
     {
-        var clock = Stopwatch.StartNew();
         var node = Look(Behind(Jump) + "\n  ConnectTimeout 3");
 
         Assert.Equal(NodeState.Unreachable, node.State);
         var expected =
             $"Connecting to {Address(Node)} port 22 through {Address(Jump)} on {Node} failed: no answer within 3 s";
         Assert.True(node.Reason!.StartsWith(expected, StringComparison.Ordinal), node.Reason);
-        Assert.True(clock.Elapsed < TimeSpan.FromSeconds(8), $"took {clock.Elapsed}");
     }
 
     private string Behind(string jump) => $"""

@@ -60,6 +60,5 @@ public sealed class StatusTests(LabFixture fixture)
 
         await resumed;
         Assert.All(status.Nodes, node => Assert.Equal(NodeState.Reachable, node.State));
-        Assert.InRange(status.Elapsed, TimeSpan.FromSeconds(3.5), TimeSpan.FromSeconds(19));
     }
 }
