@@ -46,7 +46,7 @@ internal static class PostgresErrors
     /// <error>Nothing listens at PostgreSQL's socket.</error>
     public static DrException PostgresNotRunning(INode node, string socket, Exception cause) => DrException.Of(
         DrErrorKind.Unreachable, node.Name, $"Connecting to PostgreSQL at {socket}", "nothing listens at that socket",
-        "Check that PostgreSQL runs there (its state in Get-DrStatus). "
+        "Check that PostgreSQL runs there (Get-DrStatus shows its state). "
             + "Check postgres.socketDirectory and postgres.port in the topology file.",
         cause);
 
@@ -70,9 +70,9 @@ internal static class PostgresErrors
     /// <error>PostgreSQL refused the login.</error>
     private static DrException PostgresLoginRefused(INode node, string tried, Exception cause) => DrException.Of(
         DrErrorKind.Authentication, node.Name, tried, Answer(cause),
-        "pg_hba.conf needs the line \"local all postgres peer\" for the user in postgres.user, above any line that asks "
-            + "for a password. Test-DrTopology prints the command that adds it. If you use postgres.monitorUser, that "
-            + "user needs such a line too.",
+        "pg_hba.conf needs the line \"local all postgres peer\" for the user in postgres.user, above any line "
+            + "that asks for a password. Test-DrTopology prints the command that adds it. If you use "
+            + "postgres.monitorUser, that user needs such a line too.",
         cause);
 
     /// <error>The database role lacks a privilege.</error>
@@ -84,12 +84,12 @@ internal static class PostgresErrors
     private static DrException PostgresConnectionsExhausted(INode node, string tried, Exception cause) =>
         DrException.Of(
             DrErrorKind.Busy, node.Name, tried, Answer(cause),
-            "Check in pg_stat_activity who uses the connections, and whether max_connections is high enough.", cause);
+            "Check which clients hold the connections (pg_stat_activity), or raise max_connections.", cause);
 
     /// <error>PostgreSQL did not answer in time.</error>
     private static DrException PostgresTimedOut(INode node, string tried, Exception cause) => DrException.Of(
         DrErrorKind.Timeout, node.Name, tried, Answer(cause),
-        "Check on the node what the server waits for: storage that hangs, a lock, or an overloaded host.", cause);
+        "Check the node for hanging storage, a blocking lock or a high load.", cause);
 
     /// <error>The connection to PostgreSQL broke.</error>
     private static DrException PostgresConnectionLost(INode node, string tried, Exception cause) => DrException.Of(
@@ -98,7 +98,7 @@ internal static class PostgresErrors
 
     /// <error>PostgreSQL answered a query with an error.</error>
     private static DrException PostgresQueryFailed(INode node, string tried, Exception cause) => DrException.Of(
-        DrErrorKind.Remote, node.Name, tried, Answer(cause), "The message is from PostgreSQL.", cause);
+        DrErrorKind.Remote, node.Name, tried, Answer(cause), "PostgreSQL's log on that node has more details.", cause);
 
     // The innermost exception has the reason. The driver's exceptions around it only say where it happened.
     private static string Answer(Exception error) => error.GetBaseException().Message;

@@ -99,7 +99,7 @@ internal sealed class DiscoverLoadBalancers(DiscoveredDeployment found, int rest
 
     private void Report(string address, List<Holder> holders)
     {
-        var unreached = _failures.Count == 0 ? "" : $" These could not be asked: {string.Join("; ", _failures)}.";
+        var unreached = _failures.Count == 0 ? "" : $" Not checked: {string.Join("; ", _failures)}.";
         if (holders.Count == 0)
         {
             found.Warn("nodes", $"No host with the virtual address {address} was found, so its load balancers have "

@@ -30,7 +30,7 @@ internal static class DiscoverProxies
                 if (node is null)
                 {
                     found.Warn("nodes", $"The proxy {proxy.Name} is left out: "
-                        + $"{failure?.Finding ?? "it is at none of the addresses that Zabbix knows"}. "
+                        + $"{failure?.Finding ?? "it was not found at any address that Zabbix knows"}. "
                         + "To back up its configuration, add it as a node with the role proxy.");
                     continue;
                 }

@@ -98,7 +98,7 @@ internal sealed class DiscoverSingleServer(DiscoveryRequest request, DiscoveredD
         {
             // The Zabbix host of a cluster has no Patroni, so a discovery that begins there arrives here.
             var isCluster = manager.Program == "Patroni" && node != found.Ssh.First;
-            throw isCluster ? refusal.WithOnly($"Begin at that host: -FromNode {node.Definition.Address}.") : refusal;
+            throw isCluster ? refusal.WithOnly($"Use that host: -FromNode {node.Definition.Address}.") : refusal;
         }
 
         if (server.IsStandby)
@@ -117,7 +117,7 @@ internal sealed class DiscoverSingleServer(DiscoveryRequest request, DiscoveredD
         if (server.Standbys.Length > 0)
         {
             found.Warn("postgres", $"A standby streams from this server: {string.Join(", ", server.Standbys)}. It is "
-                + "no node of this file, and is not backed up. After a recovery that replaces the data, you must "
+                + "not a node in this file, and is not backed up. After a recovery that replaces the data, you must "
                 + "rebuild it by hand.");
         }
 

@@ -41,9 +41,9 @@ public static class DiscoverTopology
                     "nodes", "No Zabbix server was found. Add each one, so that a recovery stops and starts it.");
             }
 
-            found.Notes["sites"] = "Guessed from names such as pg-siteA; otherwise one network is one site. "
-                + "Check this, and the sites of the nodes.";
-            found.Notes["etcd.snapshots"] = "Keep the snapshots at both sites: copies names nodes that get each one.";
+            found.Notes["sites"] = "The sites are guessed from names such as pg-siteA, or else from the networks. "
+                + "Check them, and the site of each node.";
+            found.Notes["etcd.snapshots"] = "Keep snapshots at both sites: list a node of each site under copies.";
             string?[] folders = [topology.Etcd?.SnapshotDirectory, topology.Configuration?.Directory];
             return new TopologyDraft(topology, found.Notes)
             {

@@ -73,7 +73,7 @@ internal sealed class DiscoveredDeployment(
         {
             var node = await OrWarnAsync(
                 "nodes",
-                $"SSH does not reach {host.Name} at {host.Address}.",
+                $"{host.Name} cannot be reached over SSH at {host.Address}.",
                 async () => await login.ConfigureAwait(false)).ConfigureAwait(false);
             var ip = await ssh.ResolveAsync(host.Address, cancellation).ConfigureAwait(false);
             Hosts.Add(host with { Ip = ip, SshPort = node is null ? request.SshPort : node.Definition.SshPort });

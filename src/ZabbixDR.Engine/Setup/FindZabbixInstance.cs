@@ -101,7 +101,7 @@ internal sealed class FindZabbixInstance(DiscoveredHosts ssh, InstalledZabbix? z
         DrErrorKind.NotFound,
         node.Name,
         "Looking for Zabbix's database",
-        "no report of a running Zabbix server was found in "
+        "no running Zabbix server is registered in "
             + string.Join(" or ", all.Select(one => $"{one.Settings.DataDirectory} (port {one.Settings.Port})")),
         "Start Zabbix and its PostgreSQL server, and run the command again.");
 }

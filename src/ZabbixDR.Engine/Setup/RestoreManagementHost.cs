@@ -71,8 +71,8 @@ public sealed class RestoreManagementHost : IAsyncDisposable
         }
 
         return _files.Any(file => SnapshotsInRepository.IsNamed(file.Name))
-            ? $"Write {_copy.Name} of {_createdAt:u}, its files, the archives and the newest etcd snapshot"
-            : $"Write {_copy.Name} of {_createdAt:u}, its files and the archives";
+            ? $"Write {_copy.Name} from {_createdAt:u}, its files, the archives and the newest etcd snapshot"
+            : $"Write {_copy.Name} from {_createdAt:u}, its files and the archives";
     }
 
     /// <summary>Writes the folder. A damaged archive or snapshot is left out.</summary>
@@ -172,13 +172,13 @@ public sealed class RestoreManagementHost : IAsyncDisposable
             if (opened is not null)
             {
                 return first is null ? opened : throw first.With(
-                    $"The key opens an older copy. To use that one, add: -TargetTime '{TimeOf(file):u}'");
+                    $"The key decrypts an older copy. To use it, add: -TargetTime '{TimeOf(file):u}'");
             }
 
             first ??= failure;
         }
 
-        throw first!.With("The key opens no copy there. Check that -Key is configuration.key of this deployment.");
+        throw first!.With("The key does not decrypt any copy. Check that -Key is this deployment's configuration.key.");
     }
 
     private List<string> WriteFiles(DrTopology topology)
@@ -212,7 +212,7 @@ public sealed class RestoreManagementHost : IAsyncDisposable
         DrErrorKind.InvalidInput,
         null,
         "Reading -RepositoryOption",
-        $"{name} is no option of a repository's storage, or its value has several lines",
+        $"{name} is not a storage option of a repository, or its value has several lines",
         "Use pgBackRest's names, such as type, s3-bucket and storage-port. The repository's passphrase is not needed.");
 
     /// <error>The repository has no copy of a topology, none from before the time, or those of several stanzas.</error>
@@ -220,10 +220,10 @@ public sealed class RestoreManagementHost : IAsyncDisposable
     {
         var (found, remedy) = (stanzas, first) switch
         {
-            (_, { } time) => ($"the first copy is of {time:u}", "Give a later -TargetTime."),
+            (_, { } time) => ($"the oldest copy is from {time:u}", "Give a later -TargetTime."),
             ([_, ..], _) when stanzas.Count > 1 || _request.Stanza is not null =>
                 ($"it has copies of the stanzas {string.Join(", ", stanzas)}", "Name one with -Stanza."),
-            _ => ($"it has none in its folder {RepositoryFiles.Folder}",
+            _ => ($"its folder {RepositoryFiles.Folder} contains no copy",
                 "Check the path, and that the storage is mounted. Backup-DrConfiguration stores one only with "
                 + "configuration.inRepository. For deleted objects of a bucket with versioning, use -RepositoryTime."),
         };
@@ -231,11 +231,11 @@ public sealed class RestoreManagementHost : IAsyncDisposable
             DrErrorKind.Precondition, null, "Looking for a topology in the repository", found, remedy);
     }
 
-    /// <error>The folder has a file of that name with another content. Nothing is overwritten.</error>
+    /// <error>The folder has a file of that name with different content. Nothing is overwritten.</error>
     private static DrException ManagementFileExists(List<string> paths) => DrException.Of(
         DrErrorKind.Precondition,
         null,
         "Writing the topology's folder",
-        $"these files exist with another content: {NameList.Of(paths, 5)}",
+        $"these files exist with different content: {NameList.Of(paths, 5)}",
         "Choose another folder. Nothing was written.");
 }

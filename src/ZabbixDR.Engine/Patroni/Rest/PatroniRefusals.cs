@@ -58,7 +58,7 @@ internal static class PatroniRefusals
         answer.Text.Contains("certificate", StringComparison.Ordinal)
             ? "restapi.verify_client on that node requires a client certificate. Set patroni.rest.certFile and keyFile "
             + "in the topology file to a certificate signed by the CA in restapi.cafile. Nothing was changed."
-            : "restapi.allowlist on that node does not have the address that the call comes from. Add it, or set "
+            : "restapi.allowlist on that node does not include the address that the request comes from. Add it, or set "
             + "patroni.rest.via to ssh in the topology file. Nothing was changed.");
 
     /// <error>Another client changed Patroni's configuration at the same time.</error>
@@ -67,7 +67,7 @@ internal static class PatroniRefusals
         node.Name,
         call.Tried,
         "another client changed it at the same time (409)",
-        "This call changed nothing. Check the configuration again, and repeat the call.");
+        "Nothing was changed. Check the configuration, and run the command again.");
 
     /// <error>Patroni refused the switchover, because a precondition is not met.</error>
     private static DrException SwitchoverImpossible(INode node, PatroniCall call, PatroniAnswer answer)
@@ -101,7 +101,7 @@ internal static class PatroniRefusals
     /// <error>Patroni refused to reinitialize the member, which is the leader now.</error>
     private static DrException LeaderNotRebuilt(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Precondition, node, call, answer,
-        "This member is the leader now, and the replicas are copied from its data. Nothing was changed.");
+        "This member is now the leader, so it cannot be reinitialized. Nothing was changed.");
 
     /// <error>Patroni refused to reinitialize the member, because there is no leader.</error>
     private static DrException PatroniWithoutLeader(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
@@ -129,16 +129,16 @@ internal static class PatroniRefusals
     /// <error>Patroni is busy with another operation on the member.</error>
     private static DrException PatroniBusy(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Busy, node, call, answer,
-        "Wait until that has ended: Get-PatroniCluster shows the member's state. Nothing was changed.");
+        "Wait until that operation has finished: Get-PatroniCluster shows the member's state. Nothing was changed.");
 
     /// <error>Patroni cannot use the DCS.</error>
     private static DrException PatroniWithoutDcs(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Unreachable, node, call, answer,
-        "Patroni cannot use the DCS. Wait until Test-EtcdEndpoint shows etcd healthy, and repeat the call.");
+        "Patroni cannot use the DCS. Wait until Test-EtcdEndpoint shows that etcd is healthy, and try again.");
 
     /// <error>Patroni answered a request with an error.</error>
     private static DrException PatroniCallFailed(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
-        DrErrorKind.Remote, node, call, answer, "The text is Patroni's own; its log on that node has more details.");
+        DrErrorKind.Remote, node, call, answer, "Patroni's log on that node has more details.");
 
     private static DrException Refused(
         DrErrorKind kind,

@@ -30,7 +30,7 @@ internal sealed class PatroniRestErrors(INode node, PatroniSettings settings)
         node.Name,
         "Logging in to Patroni's REST API",
         "the password would cross the network unencrypted; it was not sent",
-        "Set patroni.rest.via to ssh in the topology file, or set patroni.rest.caFile where Patroni uses TLS.");
+        "Set patroni.rest.via to ssh in the topology file, or set patroni.rest.caFile if Patroni uses TLS.");
 
     /// <error>The connection to Patroni's REST API failed.</error>
     public DrException PatroniUnreachable(string tried, string cameBack, Exception cause) => DrException.Of(
@@ -39,7 +39,7 @@ internal sealed class PatroniRestErrors(INode node, PatroniSettings settings)
         Where(tried),
         cameBack,
         "Check that Patroni runs on that node (systemctl status patroni), and that patroni.rest in the topology file "
-        + "is right: port, via, and caFile where Patroni uses TLS.",
+        + "is correct: port, via, and caFile if Patroni uses TLS.",
         cause);
 
     /// <error>Patroni's REST API did not answer in time.</error>
@@ -101,26 +101,26 @@ internal sealed class PatroniRestErrors(INode node, PatroniSettings settings)
         node.Name,
         Where(call.Tried),
         "Patroni closed the connection without an answer, so it is not known whether the change was made",
-        "Patroni does so where it cannot read the DCS: check Test-EtcdEndpoint. Get-PatroniCluster shows the current "
+        "Patroni does this when it cannot read the DCS: check Test-EtcdEndpoint. Get-PatroniCluster shows the current "
         + $"state.{TlsHint}",
         cause);
 
     private string TlsHint => settings switch
     {
         { RestCaFile: null } =>
-            " The cause may also be that Patroni uses TLS and the topology has no patroni.rest.caFile.",
+            " If Patroni uses TLS, set patroni.rest.caFile in the topology file.",
         { RestCertFile: null } =>
-            " The cause may also be that Patroni requires a client certificate (restapi.verify_client) and the "
-            + "topology has no patroni.rest.certFile.",
+            " If Patroni requires a client certificate (restapi.verify_client), set patroni.rest.certFile in the "
+            + "topology file.",
         _ => "",
     };
 
-    /// <error>The answer at Patroni's port is not a document of Patroni.</error>
+    /// <error>The answer at Patroni's port is not a valid Patroni response.</error>
     public DrException PatroniUnreadable(string tried, Exception? cause) => DrException.Of(
         DrErrorKind.InvalidData,
         node.Name,
         Where(tried),
-        $"the answer is not a document of Patroni{(cause is null ? "" : $" ({cause.Message})")}",
-        "Check whether another program than Patroni listens on that port.",
+        $"the answer is not a valid Patroni response{(cause is null ? "" : $" ({cause.Message})")}",
+        "Check whether a program other than Patroni listens on that port.",
         cause);
 }

@@ -35,7 +35,7 @@ public sealed class PatroniRefusalsTests
         "failed to write failover key into DCS",
         "PatroniWithoutDcs",
         "Wait until Test-EtcdEndpoint shows etcd healthy")]
-    [InlineData("restart", 503, "reinitialize already in progress", "PatroniBusy", "Wait until that has ended")]
+    [InlineData("restart", 503, "reinitialize already in progress", "PatroniBusy", "Wait until that operation")]
     [InlineData(
         "restart",
         503,
@@ -55,7 +55,7 @@ public sealed class PatroniRefusalsTests
         "Cluster has no leader, can not reinitialize",
         "PatroniWithoutLeader",
         "wait until Get-PatroniCluster shows one")]
-    [InlineData("config", 409, "Conflict", "PatroniConfigurationContended", "repeat the call")]
+    [InlineData("config", 409, "Conflict", "PatroniConfigurationContended", "run the command again")]
     [InlineData("config", 503, "Service Unavailable", "PatroniConfigurationGone", "Wait until there is a leader")]
     [InlineData("config", 401, "not authenticated", "PatroniLoginRefused", "patroni.rest.password")]
     [InlineData("config", 403, "client certificate required", "PatroniForbidden", "patroni.rest.certFile")]
