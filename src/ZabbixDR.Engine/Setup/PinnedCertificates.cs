@@ -11,7 +11,8 @@ internal static class PinnedCertificates
     /// <summary>The certificates that the CA does not verify for each address of their host, as PEM.</summary>
     /// <param name="authority">The text of the CA file.</param>
     /// <param name="servers">The text of restapi.certfile on each host, and the addresses of that host.</param>
-    public static List<string> Of(string authority, IEnumerable<(string Text, IEnumerable<string> Addresses)> servers) =>
+    public static List<string> Of(
+        string authority, IEnumerable<(string Text, IEnumerable<string> Addresses)> servers) =>
     [
         .. servers.Where(server => !IsVerified(authority, server.Text, server.Addresses))
             .SelectMany(server => Parse(server.Text).Take(1)).Select(Pem).Distinct(),

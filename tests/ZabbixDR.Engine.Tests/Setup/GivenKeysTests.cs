@@ -43,7 +43,7 @@ public sealed class GivenKeysTests : IDisposable
             SimulatedTopology.Of with
             {
                 Access = new() { User = "zabbixdr", IdentityFile = $"{_root}/{folder}/id" },
-                Configuration = new() { Directory = _root, Key = new(SecretSource.File, $"{_root}/{folder}/key") },
+                Configuration = new(_root, null) { Key = new(SecretSource.File, $"{_root}/{folder}/key") },
             });
     }
 }

@@ -69,6 +69,8 @@ public sealed class PatroniTlsTests(LabFixture fixture) : IAsyncLifetime
                     "pg-siteA", "curl", "-s", "--cacert", $"{Folder}/ca.crt", "https://10.77.1.21:8008/config");
                 Assert.Contains($"\"maximum_lag_on_failover\": {bytes}", seen.Output, StringComparison.Ordinal);
             }
+
+            await DiscoverWithoutNamesAsync(own);
         }
         finally
         {
@@ -84,6 +86,34 @@ public sealed class PatroniTlsTests(LabFixture fixture) : IAsyncLifetime
             await Task.WhenAll(s_nodes.Select(node => WaitForPlainAsync(node.Name)));
             await fixture.Lab.WaitHealthyAsync(TimeSpan.FromMinutes(3));
         }
+    }
+
+    // Each member gets a certificate of its own that does not name it, from a CA that no node knows.
+    private async Task DiscoverWithoutNamesAsync(string own)
+    {
+        using var authority = new CertificateAuthority();
+        foreach (var (node, _) in s_nodes)
+        {
+            var server = authority.IssueByName("nameless");
+            await fixture.Lab.ExecCheckedAsync(
+                node, "sh", "-ec",
+                $"printf %s \"$1\" >{Folder}/server.crt; printf %s \"$2\" >{Folder}/server.key; "
+                    + $"sed -i '/^  verify_client/d' {File}; {Reload}",
+                "sh", server.Certificate, server.Key);
+        }
+
+        await Task.WhenAll(s_nodes.Select(node => Wait.UntilAsync(
+            $"the new certificate on {node.Name}",
+            TimeSpan.FromMinutes(1),
+            async _ => (await fixture.Lab.ExecAsync(node.Name, "curl", "-s", $"https://{node.Address}:8008/patroni",
+                "--cacert", $"{Folder}/ca.crt")).ExitCode == 60 ? null : "it serves the old one",
+            CancellationToken.None)));
+        var (path, login) = (Path.Combine(own, "found.yaml"), fixture.Lab.OperatorFolder);
+        fixture.Session.Run($"New-DrTopology {path} -FromNode {s_nodes[0].Address} -User zabbixdr "
+            + $"-IdentityFile {login}/id_ed25519 -KnownHostsFile {login}/known_hosts").Require();
+
+        var cluster = fixture.Session.Run($"Get-PatroniCluster -Topology {path}").Require().As<PatroniCluster>()[0];
+        Assert.Equal([true, true], cluster.Members.Select(member => member.IsAnswering));
     }
 
     // Patroni reloads in its next loop. Until then the lab counts as healthy, but the next test cannot reach Patroni.

@@ -23,7 +23,7 @@ public sealed class NewTopologyTests : IDisposable
     [Fact]
     public async Task One_node_tells_the_whole_deployment_and_none_of_its_secrets()
     {
-        var run = FromNode("10.77.1.21").Require();
+        var run = await WithoutLocalLoginAsync();
 
         var text = File.ReadAllText(_path);
         Assert.All(await TopologyComparisonTests.SecretsAsync(_fixture.Lab), secret => Assert.DoesNotContain(
@@ -232,6 +232,36 @@ public sealed class NewTopologyTests : IDisposable
 
         _fixture.Session.Run($"{Answers} -Force", _path).Require();
         Assert.Contains("name: zabbix", File.ReadAllText(_path), StringComparison.Ordinal);
+    }
+
+    // Discovers at a node whose pg_hba lacks the peer login, and then runs the command that the warning prints.
+    private async Task<ScriptRun> WithoutLocalLoginAsync()
+    {
+        const string Node = "pg-siteA";
+        var (lab, file) = (_fixture.Lab, $"{_fixture.Lab.HostPaths.PostgresConfig}/pg_hba.conf");
+        var reload = $"kill -HUP $(head -n 1 {lab.HostPaths.PostgresData}/postmaster.pid)";
+        await lab.ExecCheckedAsync(Node, "sh", "-ec", $"sed -i.before '/^local.*peer/d' {file}; {reload}");
+        try
+        {
+            var run = FromNode("10.77.1.21").Require();
+            var warning = Assert.Single(run.Warnings, text => text.Contains("pg_hba", StringComparison.Ordinal));
+            var refused = Assert.Single(Logins(), check => check.Status == CheckStatus.Fail);
+            var command = warning.Split('\n')[^1];
+            Assert.EndsWith(command, refused.Remediation, StringComparison.Ordinal);
+            await lab.ExecCheckedAsync(Node, "sh", "-ec", command);
+            await Wait.UntilAsync("the peer login", TimeSpan.FromMinutes(1), async _ =>
+                (await lab.ExecAsync(Node, "grep", "-q", "^local all postgres peer", file)).Succeeded ? null : "none",
+                default);
+            Assert.All(Logins(), check => Assert.Equal(CheckStatus.Pass, check.Status));
+            return run;
+        }
+        finally
+        {
+            await lab.ExecCheckedAsync(Node, "sh", "-ec", $"mv {file}.before {file}; {reload}");
+        }
+
+        IReadOnlyList<DrCheck> Logins() =>
+            _fixture.Session.Run("Test-DrTopology | Where-Object Id -eq postgres.login").Require().As<DrCheck>();
     }
 
     // Beside it are the verbose lines.

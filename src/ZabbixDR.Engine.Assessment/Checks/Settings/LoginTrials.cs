@@ -19,6 +19,8 @@ namespace ZabbixDR.Engine.Checks.Settings;
 internal static class LoginTrials
 {
     private const string Accepted = "accepted";
+    private const string Unwrapped = "To copy the command below without line breaks, print "
+        + "(Test-DrTopology | Where-Object Id -eq postgres.login).Remediation.";
 
     /// <summary>Tries the logins to the services of a node.</summary>
     public static async Task<IReadOnlyList<DrCheck>> OnAsync(
@@ -53,7 +55,7 @@ internal static class LoginTrials
                 var line = LocalLoginAdvice.Line(deployment.Topology.Postgres!.Reader);
                 var (advice, _) = await DrException.TryAsync(() => AdviseAsync(deployment, node, cancellation))
                     .ConfigureAwait(false);
-                var command = advice is null ? "" : $" {LocalLoginAdvice.Text([(node.Name, advice)])}";
+                var command = advice is null ? "" : $" {Unwrapped} {LocalLoginAdvice.Text([(node.Name, advice)])}";
                 throw failure.WithOnly($"pg_hba needs the line \"{line}\" at its top.{command}");
             }
         }

@@ -14,8 +14,8 @@ public sealed class ConfigurationProtectionTests
     public void An_older_unencrypted_archive_is_reported_and_is_never_a_failure(
         int unencrypted, bool failOnWarning, CheckStatus expected)
     {
-        var (check, healthy) = (new ConfigurationProtection(), SampleStates.Healthy.Readings);
-        var settings = new ConfigurationSettings { Directory = "/archives", Key = new(SecretSource.Env, "KEY") };
+        var (check, healthy) = (new ConfigurationProtection(), new SampleDeployment().Readings);
+        var settings = new ConfigurationSettings("/archives", null) { Key = new(SecretSource.Env, "KEY") };
         var state = new DeploymentState(healthy with { Topology = healthy.Topology with { Configuration = settings } });
         var newest = new DrConfigurationBackup
         {
