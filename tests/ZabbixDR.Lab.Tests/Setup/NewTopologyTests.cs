@@ -240,7 +240,7 @@ public sealed class NewTopologyTests : IDisposable
         const string Node = "pg-siteA";
         var (lab, file) = (_fixture.Lab, $"{_fixture.Lab.HostPaths.PostgresConfig}/pg_hba.conf");
         var reload = $"kill -HUP $(head -n 1 {lab.HostPaths.PostgresData}/postmaster.pid)";
-        await lab.ExecCheckedAsync(Node, "sh", "-ec", $"sed -i.before '/^local.*peer/d' {file}; {reload}");
+        await lab.ExecCheckedAsync(Node, "sh", "-ec", $"sed -i.before '/^local/d; /trust$/d' {file}; {reload}");
         try
         {
             var run = FromNode("10.77.1.21").Require();

@@ -34,7 +34,7 @@ public sealed class PatroniRefusalsTests
         503,
         "failed to write failover key into DCS",
         "PatroniWithoutDcs",
-        "Wait until Test-EtcdEndpoint shows etcd healthy")]
+        "Wait until Test-EtcdEndpoint shows that etcd")]
     [InlineData("restart", 503, "reinitialize already in progress", "PatroniBusy", "Wait until that operation")]
     [InlineData(
         "restart",
@@ -42,13 +42,13 @@ public sealed class PatroniRefusalsTests
         "postgres is still starting",
         "PostgresStillStarting",
         "Wait until Get-PatroniCluster shows it running")]
-    [InlineData("restart", 503, "restart failed", "PatroniCallFailed", "its log on that node")]
+    [InlineData("restart", 503, "restart failed", "PatroniCallFailed", "log on that node")]
     [InlineData(
         "reinitialize",
         503,
         "I am the leader, can not reinitialize",
         "LeaderNotRebuilt",
-        "This member is the leader now")]
+        "This member is now the leader")]
     [InlineData(
         "reinitialize",
         503,
@@ -61,8 +61,8 @@ public sealed class PatroniRefusalsTests
     [InlineData("config", 403, "client certificate required", "PatroniForbidden", "patroni.rest.certFile")]
     [InlineData("config", 403, "Access is denied", "PatroniForbidden", "restapi.allowlist")]
     [InlineData("config", 400, "Bad Request", "PatroniCallInvalid", "Nothing was changed")]
-    [InlineData("config", 502, "Bad Gateway", "PatroniWithoutDcs", "Wait until Test-EtcdEndpoint shows etcd healthy")]
-    [InlineData("config", 500, "Internal Server Error", "PatroniCallFailed", "its log on that node")]
+    [InlineData("config", 502, "Bad Gateway", "PatroniWithoutDcs", "Wait until Test-EtcdEndpoint shows that etcd")]
+    [InlineData("config", 500, "Internal Server Error", "PatroniCallFailed", "log on that node")]
     public void Each_refusal_says_what_to_wait_for(string path, int status, string text, string id, string remedy)
     {
         var call = new PatroniCall(HttpMethod.Post, path, "Trying", null, TimeSpan.FromSeconds(1));
