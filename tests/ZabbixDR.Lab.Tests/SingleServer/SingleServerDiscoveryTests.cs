@@ -38,6 +38,12 @@ public sealed class SingleServerDiscoveryTests(LabFixture fixture) : SingleServe
             Assert.Equal("/mnt/backup/pgbackrest", found.PgBackRest!.Repository.Path);
             Assert.DoesNotMatch("(?i)patroni|etcd|site", await File.ReadAllTextAsync(TopologyFile));
         }
+
+        await ShellAsync($"sed -i '/^local/d' {Lab.HostPaths.PostgresConfig}/pg_hba.conf; systemctl reload {Unit}");
+        var refused = Run(From(ZabbixHost));
+        Assert.Equal(adopted.Postgres, Assert.Single(refused.As<DrTopology>()).Postgres);
+        await ShellAsync(Assert.Single(refused.Warnings).Split('\n')[^1]);
+        Assert.Empty(Run(From(ZabbixHost)).Warnings);
     }
 
     [Fact]
