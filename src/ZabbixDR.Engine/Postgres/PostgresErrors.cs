@@ -36,7 +36,7 @@ internal static class PostgresErrors
         "53300" => PostgresConnectionsExhausted(node, tried, error),
         "57014" => PostgresTimedOut(node, tried, error),
         null when error.Message.Contains("authentication method is not allowed", StringComparison.Ordinal) =>
-            PostgresLoginRefused(node, tried, error),
+            PostgresLoginRefused(node, tried, error, "the server asks for a password"),
         null when error is TimeoutException || error.InnerException is TimeoutException =>
             PostgresTimedOut(node, tried, error),
         null => PostgresConnectionLost(node, tried, error).AfterConnecting(),
@@ -68,8 +68,9 @@ internal static class PostgresErrors
         "The server was stopped, restarted or demoted in the meantime. Check Get-DrStatus and try again.", cause);
 
     /// <error>PostgreSQL refused the login.</error>
-    private static DrException PostgresLoginRefused(INode node, string tried, Exception cause) => DrException.Of(
-        DrErrorKind.Authentication, node.Name, tried, Answer(cause),
+    private static DrException PostgresLoginRefused(
+        INode node, string tried, Exception cause, string? reason = null) => DrException.Of(
+        DrErrorKind.Authentication, node.Name, tried, reason ?? Answer(cause),
         "pg_hba.conf needs the line \"local all postgres peer\" for the user in postgres.user, above any line "
             + "that asks for a password. Test-DrTopology prints the command that adds it. If you use "
             + "postgres.monitorUser, that user needs such a line too.",
