@@ -125,11 +125,23 @@ internal sealed class NodeComparison(DrTopology topology)
     private static DrCheck Compare(string node, Setting setting)
     {
         var check = Comparison.Same(setting.CheckId!, node, setting.Stated, setting.Value);
-        return setting is not { CheckId: PgBackRestFileId, Value: null } ? check : check with
+        return setting switch
         {
-            Finding = $"pgBackRest is not set up on this node: there is no {setting.Stated}",
-            Remediation = "Run Install-PgBackRestConfiguration. If the file is elsewhere, set pgbackrest.configFile in "
-                + "the topology file.",
+            { CheckId: PgBackRestFileId, Value: null } => check with
+            {
+                Finding = $"pgBackRest is not set up on this node: there is no {setting.Stated}",
+                Remediation = "Run Install-PgBackRestConfiguration. If the file is elsewhere, set "
+                    + "pgbackrest.configFile in the topology file.",
+            },
+
+            // The packages install a sample file without a stanza.
+            { CheckId: "pgbackrest.stanza", Value: null } => check with
+            {
+                Finding = $"pgBackRest is not set up on this node: its file has no stanza {setting.Stated}",
+                Remediation = "Run Install-PgBackRestConfiguration -Merge. If the stanza has another name, correct "
+                    + "pgbackrest.stanza in the topology file.",
+            },
+            _ => check,
         };
     }
 
