@@ -31,7 +31,7 @@ internal static class LostPrimary
             return scenario with
             {
                 Loses = FailoverCandidate.Among(now.State, now.Servers)?.Loss.Text ?? "not known",
-                Decision = $"Repair the network link to site {now.CutOffSite}: only that site has a server.",
+                Decision = $"Repair the network link to site {now.CutOffSite}: only that site has a PostgreSQL server.",
                 Next = NextCommand.Watch,
             };
         }

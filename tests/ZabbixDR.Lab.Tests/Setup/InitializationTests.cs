@@ -9,11 +9,15 @@ public sealed class InitializationTests(LabFixture fixture) : RecoveryChain(fixt
 {
     private const string Repository = "/mnt/backup/first";
 
+    // Readiness fails without it, and the set-up leaves Patroni's behaviour to the administrator.
+    private const string Failsafe = "Set-PatroniConfiguration -FailsafeMode";
+
     [Fact]
     public async Task A_cluster_without_backups_is_protected_and_then_rebuilt_from_its_repository_and_key()
     {
         Run($"Connect-DrDeployment {Lab.TopologyFile}");
         Run("Set-PatroniConfiguration -Parameter @{ archive_mode = 'off'; archive_command = 'true' }");
+        Run(Failsafe);
         Run("Get-PatroniMember | Restart-PatroniMember -IncludeLeader");
         foreach (var host in Lab.Plan.WithRole(LabPlan.PostgresRole))
         {
@@ -41,6 +45,7 @@ public sealed class InitializationTests(LabFixture fixture) : RecoveryChain(fixt
     {
         var found = Discover();
         ChangeTopology(text => text);
+        Run(Failsafe);
         var sets = Run("Invoke-PgBackRestBackup Full; Get-PgBackRestBackup").As<PgBackRestBackup>().Skip(1).ToList();
         var settings = await ReadSettingsAsync();
         Refuse("Initialize-DrDeployment /mnt/backup/other", "RepositoryInUse");

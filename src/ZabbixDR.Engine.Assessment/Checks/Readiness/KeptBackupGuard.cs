@@ -14,7 +14,7 @@ internal sealed class KeptBackupGuard : Check<KeepingConfigurations>
     public override string Title => "pgBackRest cannot delete a kept backup";
 
     public override string Tries =>
-        "If a repository keeps backups, reads its retention in pgbackrest.conf and /etc/environment on each node.";
+        "For a repository with kept backups, reads its retention in pgbackrest.conf and /etc/environment on each node.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
 

@@ -95,7 +95,7 @@ public sealed class PlanSummary
             [] => "no further downtime: that part of the run is done",
             _ when IsLeft(first) && isAnswered && outline.DowntimeAfterYes is { } text => $"{text}; {estimate}",
             _ when IsLeft(first) => $"{outline.Downtime}; {estimate}",
-            _ => $"it has begun, and lasts until the run has continued; the rest: {estimate}",
+            _ => $"the outage has begun, and lasts until the run is resumed; after that: {estimate}",
         };
     }
 

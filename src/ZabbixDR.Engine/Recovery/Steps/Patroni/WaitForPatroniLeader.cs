@@ -65,8 +65,8 @@ internal sealed record WaitForPatroniLeader : RunStep
                 $"(on the leader) {Psql.Stored(postgres.User, write)}",
             ],
             Idempotent = true,
-            Proof = "psql on the server that Patroni reports as a running primary prints the position of the commit. "
-                + "Or /sync does not allow any server that answers to be promoted, which causes a warning.",
+            Proof = "A test commit succeeds on the server that Patroni reports as the primary. If Patroni's key /sync "
+                + "forbids the promotion of every reachable server, the step ends with a warning instead.",
             Undo = "Nothing to undo: the message is in the WAL only.",
             TimeLimit = s_limit,
             Voter = voter,
