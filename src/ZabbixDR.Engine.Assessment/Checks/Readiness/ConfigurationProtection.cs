@@ -33,7 +33,7 @@ internal sealed class ConfigurationProtection : Check<ConfigurationProtection.Fa
         return facts?.Newest switch
         {
             null => [Verdict.Skipped(null, "there is no archive: see configuration.age")],
-            { IsEncrypted: true } when facts.Unencrypted > 0 => [OfOlder(facts.Unencrypted, limits)],
+            { IsEncrypted: true } when facts.Unencrypted > 0 => [OfOlder(facts.Unencrypted)],
             { IsEncrypted: true } => [Verdict.Pass(null, Expected, Expected)],
             { Path: var path } =>
                 [Verdict.Warn(null, Expected, "not encrypted", $"{path} was written without the key", Remedy)],
@@ -54,17 +54,15 @@ internal sealed class ConfigurationProtection : Check<ConfigurationProtection.Fa
         return new(newest, own.Count(file => !ArchiveName.IsSealed(file.Name)));
     }
 
-    // Old archives endanger no recovery, so they must not become a failure through failOnWarning.
-    private DrCheck OfOlder(int count, CheckThresholds limits)
+    private static DrCheck OfOlder(int count)
     {
         var older = count == 1 ? "1 older archive is" : $"{count} older archives are";
-        var check = Verdict.Warn(
+        return Verdict.Warn(
             null,
             Expected,
             $"{older} not encrypted",
             $"the newest archive is encrypted, but {older} not, and can reveal the private keys of all nodes",
             $"Run {Remove}.");
-        return limits.FailOnWarning.Contains(Id) ? check with { Status = CheckStatus.Pass } : check;
     }
 
     private static DrCheck Warn(LayoutAdvice advice) => Verdict.Warn(

@@ -8,11 +8,9 @@ namespace ZabbixDR.Engine.Tests.Checks.Readiness;
 public sealed class ConfigurationProtectionTests
 {
     [Theory]
-    [InlineData(0, false, CheckStatus.Pass)]
-    [InlineData(1, false, CheckStatus.Warn)]
-    [InlineData(2, true, CheckStatus.Pass)]
-    public void An_older_unencrypted_archive_is_reported_and_is_never_a_failure(
-        int unencrypted, bool failOnWarning, CheckStatus expected)
+    [InlineData(0, CheckStatus.Pass)]
+    [InlineData(1, CheckStatus.Warn)]
+    public void An_older_unencrypted_archive_is_reported(int unencrypted, CheckStatus expected)
     {
         var (check, healthy) = (new ConfigurationProtection(), new SampleDeployment().Readings);
         var settings = new ConfigurationSettings("/archives", null) { Key = new(SecretSource.Env, "KEY") };
@@ -25,9 +23,8 @@ public sealed class ConfigurationProtectionTests
             Status = DrConfigurationBackupStatus.Complete,
             IsEncrypted = true,
         };
-        var limits = new CheckThresholds { FailOnWarning = failOnWarning ? [check.Id] : [] };
 
-        var row = Assert.Single(check.Evaluate(state, new(newest, unencrypted), limits));
+        var row = Assert.Single(check.Evaluate(state, new(newest, unencrypted), new CheckThresholds()));
 
         Assert.Equal(expected, row.Status);
         Assert.Equal(unencrypted > 0, row.Finding.Contains("private keys", StringComparison.Ordinal));
