@@ -52,6 +52,8 @@ public sealed class InitializationPlan
         }
     }
 
+    internal string Downtime { get; init; } = "";
+
     /// <summary>The titles of the steps that are not needed.</summary>
     internal IReadOnlyList<string> Skipped { get; init; } = [];
 
@@ -68,6 +70,7 @@ public sealed class InitializationPlan
             .. Part($"Change {_changes.Topology.Path} (its comments stay):", _changes.Lines.Select(one => $"  {one}")),
             .. Part("Run these steps:", steps),
             .. Part("Skip these steps, which are already done:", Skipped.Select(title => $"  {title}")),
+            $"Downtime: {Downtime}",
         ];
         return string.Join('\n', lines);
 

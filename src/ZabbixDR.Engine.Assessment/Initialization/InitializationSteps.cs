@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Backups.Mounting;
+using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.Setup.Initialization;
 
 namespace ZabbixDR.Engine.Initialization;
@@ -25,12 +26,18 @@ internal sealed class InitializationSteps(DrTopology before, TopologyChanges cha
     public static IReadOnlyList<string> CheckIds { get; } =
         [.. s_backup, .. s_snapshot.Union(s_archive), .. s_drill, .. s_schedule];
 
+    /// <summary>The repositories that have no stanza yet.</summary>
+    public IReadOnlyList<RepositorySettings> Empty { get; init; } = [];
+
+    /// <summary>The jobs that should be installed.</summary>
+    public IReadOnlyList<DrSchedule> Jobs { get; init; } = [];
+
     public static InitializationStep Mount(IEnumerable<MountRepository> mounts) => new(
         "Mount the repository, also at each boot",
         new("Mount-PgBackRestRepository"),
         [
             string.Join(", ", mounts.Select(mount => mount.Target)),
-            "If it has backups already, its encryption and its retention are not changed.",
+            "If it turns out to have backups, it gets neither a new passphrase nor a default retention.",
         ]);
 
     public IEnumerable<(InitializationStep Step, bool IsNeeded)> List(
@@ -44,10 +51,9 @@ internal sealed class InitializationSteps(DrTopology before, TopologyChanges cha
         yield return (Configure(files), isNew);
         yield return (new("Create the stanza", new CmdletCall("Initialize-PgBackRestStanza").With("SkipCheck")), isNew);
         yield return (Archive(archiving, switchover), isNew || !archiving.IsDone);
-        foreach (var number in topology.PgBackRest!.Repositories.Select(one => one.Number))
+        foreach (var repository in topology.PgBackRest!.Repositories)
         {
-            var backup = new CmdletCall("Invoke-PgBackRestBackup").With("Type", "Full").With("Repository", number);
-            yield return (new($"Take a full backup into repository {number}", backup), needsBackup);
+            yield return (BackUp(repository), needsBackup);
         }
 
         if (topology.Etcd is not null)
@@ -60,9 +66,8 @@ internal sealed class InitializationSteps(DrTopology before, TopologyChanges cha
         string[] superseded = isKeyNew && !isNew ? ["Older archives without encryption are no longer restored."] : [];
         var isOutdated = changes.Lines.Count > 0 || !archiving.IsDone || Fails(s_archive);
         yield return (new("Archive the configuration files, encrypted", archive, superseded), isOutdated);
-        var drill = new CmdletCall("Invoke-PgRestoreDrill");
-        yield return (new("Verify the backup in a restore drill", drill), needsBackup || Fails(s_drill));
-        yield return (new("Schedule backups, drills and checks", new("Install-DrSchedule")), needsSchedule);
+        yield return (Drill(), needsBackup || Fails(s_drill));
+        yield return (Schedule(), needsSchedule);
         if (needsSchedule)
         {
             yield return (new("Archive the configuration files again, with the schedule", archive), true);
@@ -72,9 +77,9 @@ internal sealed class InitializationSteps(DrTopology before, TopologyChanges cha
     private static InitializationStep Configure(IReadOnlyList<InstallPgBackRestConfiguration> files) => new(
         "Configure pgBackRest",
         new CmdletCall("Install-PgBackRestConfiguration").With("Merge"),
-        NameList.Merge(files.SelectMany(
-            file => file.Warnings.Prepend($"{file.Node.Name}: writes {file.Path}, and keeps a copy of the old file"),
-            (file, text) => ((string?)file.Node.Name, text))));
+        NameList.Merge(files.SelectMany<InstallPgBackRestConfiguration, string, (string?, string)>(
+            file => [$"{file.Node.Name}: writes {file.Path}, and keeps any old one", .. file.Warnings, .. file.Moves],
+            (file, text) => (file.Node.Name, text))));
 
     private static InitializationStep Archive(IWalArchiving archiving, bool switchover)
     {
@@ -85,6 +90,27 @@ internal sealed class InitializationSteps(DrTopology before, TopologyChanges cha
         var details = archiving.Describe().Split('\n').Skip(1).Select(line => line.Trim());
         return new("Turn WAL archiving on", call, [.. details, .. replaces]);
     }
+
+    private static InitializationStep Drill() => new(
+        "Verify the backup in a restore drill",
+        new("Invoke-PgRestoreDrill"),
+        ["This restores a temporary copy of the whole database on a node, and needs the disk space for it."]);
+
+    private InitializationStep BackUp(RepositorySettings repository)
+    {
+        var call = new CmdletCall("Invoke-PgBackRestBackup").With("Type", "Full").With("Repository", repository.Number);
+        var limit = Retention.Of(repository).FullText;
+        string[] expiry = limit is null || Empty.Any(one => one.Number == repository.Number)
+            ? []
+            : [$"Afterwards, the older backups there expire by the retention: {limit}."];
+        return new($"Take a full backup into repository {repository.Number}", call, expiry);
+    }
+
+    private InitializationStep Schedule() => new(
+        "Schedule backups, drills and checks",
+        new("Install-DrSchedule"),
+        Jobs.GroupBy(job => $"{job.Job} ({job.Schedule})", job => job.Node)
+            .Select(job => $"{job.Key} on {string.Join(", ", job)}"));
 
     private bool Fails(string[] ids, CheckStatus tolerated = CheckStatus.Pass) => checks?.Any(check =>
         ids.Contains(check.Id) && check.Status is not (CheckStatus.Pass or CheckStatus.Skipped)

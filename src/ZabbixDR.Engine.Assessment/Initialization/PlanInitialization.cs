@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Backups.Mounting;
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Schedules;
 using ZabbixDR.Engine.Setup.Initialization;
 
 namespace ZabbixDR.Engine.Initialization;
@@ -23,15 +24,23 @@ public static class PlanInitialization
     public static async Task<InitializationPlan> RunAsync(
         DeploymentSession connected, GivenRepository? repository, bool switchover, CancellationToken cancellation)
     {
-        var location = await RepositoryChoice.MakeAsync(connected, repository, cancellation).ConfigureAwait(false);
+        var location = RepositoryChoice.Make(connected.Topology.Path, repository);
         var deployment = connected.With(location.Topology);
         await using var closing = deployment.ConfigureAwait(false);
+        _ = deployment.PgBackRest;
         RepositoryChoice.RequireSecrets(deployment, cancellation);
         var isSetUp = await PgBackRestSetup.IsCompleteAsync(deployment, cancellation).ConfigureAwait(false);
+
+        // A working configuration is left alone, even if Install-PgBackRestConfiguration would refuse it.
+        var (files, refusal) = await DrException.TryAsync(
+            () => PgBackRestSetup.PrepareFilesAsync(deployment, cancellation)).ConfigureAwait(false);
+        files ??= isSetUp ? [] : throw refusal!;
+        await RepositoryChoice.RequireUnmovedAsync(deployment, files, cancellation).ConfigureAwait(false);
+        isSetUp &= !files.Any(file => file.MovesRepository);
         var request = new ArchivingRequest(Restart: true, switchover, null, s_limit) { IsPreview = !isSetUp };
         var archiving = await WalArchiving.PrepareAsync(deployment, request, cancellation).ConfigureAwait(false);
-        (List<MountRepository> mounts, List<RepositorySettings> empty, List<DrCheck>? checks) = ([], [], null);
-        InstallPgBackRestConfiguration[] files = [];
+        (List<MountRepository> mounts, List<DrCheck>? checks) = ([], null);
+        var (changes, empty) = (location, new List<RepositorySettings>());
         if (isSetUp)
         {
             // This refuses the stanza of another database.
@@ -41,37 +50,50 @@ public static class PlanInitialization
         else
         {
             mounts = await PgBackRestSetup.FindMountsAsync(deployment, cancellation).ConfigureAwait(false);
-            empty = await FindEmptyAsync(deployment, mounts.Count > 0, cancellation).ConfigureAwait(false);
-            files = await PgBackRestSetup.PrepareFilesAsync(deployment, cancellation).ConfigureAwait(false);
+            (changes, empty) = await OpenAsync(deployment, location, mounts.Count > 0, cancellation)
+                .ConfigureAwait(false);
         }
 
         RepositoryChoice.RequireChosen(repository, empty);
-        var changes = TopologyDefaults.ForArchives(TopologyDefaults.ForEmpty(location, empty));
-        var steps = new InitializationSteps(location.Topology, changes, checks);
+        changes = TopologyDefaults.ForArchives(TopologyDefaults.ForEmpty(changes, empty));
+        var (jobs, _) = await HostSchedule.ReadAllAsync(deployment, cancellation).ConfigureAwait(false);
+        var steps = new InitializationSteps(location.Topology, changes, checks) { Empty = empty, Jobs = jobs };
         var all = steps.List(files, archiving, switchover).ToList();
         return new InitializationPlan(location, changes)
         {
             Mount = mounts.Count == 0 ? null : InitializationSteps.Mount(mounts),
             Steps = [.. all.Where(one => one.IsNeeded).Select(one => one.Step)],
+            Downtime = archiving.IsDone switch
+            {
+                true => "none",
+                _ when switchover => "a few seconds for the switchover, if WAL archiving needs a restart",
+                _ => "a few seconds while the primary restarts, if WAL archiving needs a restart",
+            },
             Skipped = [.. all.Where(one => !one.IsNeeded).Select(one => one.Step.Title)],
         };
     }
 
     // A repository that is not mounted yet counts as empty, so that the plan names each change that may follow.
-    private static async Task<List<RepositorySettings>> FindEmptyAsync(
-        DeploymentSession deployment, bool isUnmounted, CancellationToken cancellation)
+    private static async Task<(TopologyChanges Changes, List<RepositorySettings> Empty)> OpenAsync(
+        DeploymentSession deployment, TopologyChanges changes, bool isUnmounted, CancellationToken cancellation)
     {
         var empty = new List<RepositorySettings>();
         foreach (var repository in deployment.Topology.PgBackRest!.Repositories)
         {
-            if ((isUnmounted && repository.Mount is not null)
-                || await PgBackRestSetup.IsEmptyAsync(deployment, repository, cancellation).ConfigureAwait(false))
+            var isEncrypted = isUnmounted && repository.Mount is not null
+                ? null
+                : await PgBackRestSetup.IsEncryptedAsync(deployment, repository, cancellation).ConfigureAwait(false);
+            if (isEncrypted is null)
             {
                 empty.Add(repository);
             }
+            else
+            {
+                changes = RepositoryChoice.Open(changes, repository, isEncrypted.Value);
+            }
         }
 
-        return empty;
+        return (changes, empty);
     }
 
     private static async Task<List<DrCheck>> CheckAsync(DeploymentSession deployment, CancellationToken cancellation)

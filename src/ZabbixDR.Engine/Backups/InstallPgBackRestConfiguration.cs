@@ -65,6 +65,9 @@ public sealed class InstallPgBackRestConfiguration
     /// <summary>Whether the file needs no change, owner and mode included.</summary>
     public bool IsRight { get; }
 
+    /// <summary>Whether the node has the stanza, and the new file points a repository of it elsewhere.</summary>
+    internal bool MovesRepository { get; private init; }
+
     private IReadOnlyList<string> Unguarded { get; init; } = [];
 
     private string Owner => _deployment.PgBackRest.UserOn(Node.Definition);
@@ -124,6 +127,7 @@ public sealed class InstallPgBackRestConfiguration
         {
             Warnings = [.. warnings.Select(warning => $"{node.Name}: {warning}")],
             Moves = [.. moves.Select(move => $"{node.Name}: {move}")],
+            MovesRepository = repositories.Any(one => losses.OfLocation(one.Number).Any()),
             Unguarded = unguarded,
         };
     }

@@ -50,13 +50,8 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
 
         const string Usual = DraftDefaults.SingleServer;
         var stanza = all.Stanzas.Contains(Usual) ? $"{Usual}-{postgres.Port}" : Usual;
-        var proposal = await OfAsync(text, cancellation, stanza).ConfigureAwait(false);
         Propose("pgBackRest has no stanza for this server", "storage on another machine");
-
-        // Without a retention, the backups and their WAL grow until the disk is full.
-        return proposal is { OtherRepositories: [], Repository.Number: 1, RetentionFull: null, RetentionDays: null }
-            ? proposal with { RetentionFull = 2 }
-            : proposal;
+        return await OfAsync(text, cancellation, stanza).ConfigureAwait(false);
     }
 
     /// <summary>The settings for a configuration; by default of the stanza that has the data directory.</summary>

@@ -37,7 +37,11 @@ internal static class NestedCommand
         try
         {
             shell.Invoke(input: null, output: results);
-            return [.. results.Select(Unwrap)];
+
+            // After Ctrl+C, Invoke returns as if the cmdlet had finished.
+            return shell.InvocationStateInfo.State == PSInvocationState.Completed
+                ? [.. results.Select(Unwrap)]
+                : throw new PipelineStoppedException();
         }
         finally
         {

@@ -35,8 +35,8 @@ public sealed class SingleServerDiscoveryTests
     }
 
     [Theory]
-    [InlineData("", "", "zabbix", 2)]
-    [InlineData("[main]\npg1-path=/var/lib/pgsql/10/data", "", "zabbix", 2)]
+    [InlineData("", "", "zabbix", null)]
+    [InlineData("[main]\npg1-path=/var/lib/pgsql/10/data", "", "zabbix", null)]
     [InlineData("[global]\nrepo1-retention-full=5\n[zabbix]\npg1-path=/other", "", "zabbix-5432", 5)]
     [InlineData("[other]\npg1-path=/other\n[own]\npg1-path=/data/", "", "own", null)]
     [InlineData("[own]\npg1-path=/link", "pgbackrest --stanza=own archive-push %p", "own", null)]

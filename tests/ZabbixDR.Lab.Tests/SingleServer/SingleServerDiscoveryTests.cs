@@ -1,6 +1,6 @@
 namespace ZabbixDR.Lab.Tests;
 
-public sealed class SingleServerDiscoveryTests(LabFixture fixture) : SingleServerChain(fixture)
+public sealed class SingleServerDiscoveryTests(LabFixture fixture) : SingleServerRebuildChain(fixture)
 {
     private const string ZabbixFile = "/etc/zabbix/zabbix_server.conf";
     private const string Other = "/var/tmp/other";
@@ -15,7 +15,10 @@ public sealed class SingleServerDiscoveryTests(LabFixture fixture) : SingleServe
         ChangeTopology(text => text);
         Refuse("Initialize-DrDeployment", "RepositoryRequired");
         await ShellAsync("install -d -m 755 /mnt/backup/of-root");
-        Refuse("Initialize-DrDeployment /mnt/backup/of-root", "InitializationStopped", "Initialize-PgBackRestStanza");
+        Refuse("Initialize-DrDeployment /mnt/backup/of-root", "RepositoryNotWritable");
+        await ShellAsync("runuser -u postgres -- pgbackrest stop");
+        Refuse("Initialize-DrDeployment /mnt/backup/pgbackrest", "InitializationStopped", "PgBackRestStanza");
+        await ShellAsync("runuser -u postgres -- pgbackrest start");
         var key = Path.Combine(Path.GetDirectoryName(TopologyFile)!, "secrets", "BACKUP_ENCRYPTION_KEY");
         var passphrase = await File.ReadAllTextAsync(key);
 
@@ -23,7 +26,7 @@ public sealed class SingleServerDiscoveryTests(LabFixture fixture) : SingleServe
 
         Assert.Equal(passphrase, await File.ReadAllTextAsync(key));
         Assert.Equal("Salted__", await ShellAsync("head -c 8 /mnt/backup/pgbackrest/backup/zabbix/backup.info"));
-        Refuse("Initialize-DrDeployment /mnt/backup/of-root", "RepositoryInUse", "/mnt/backup/pgbackrest");
+        Refuse("Initialize-DrDeployment /mnt/backup/of-root", "RepositoryInUse");
         var adopted = Assert.Single(Run("Get-DrTopology").As<DrTopology>());
         Assert.Equal((Unit, Lab.HostPaths.PostgresData), (adopted.Postgres!.Unit, adopted.Postgres.DataDirectory));
         foreach (var host in Lab.Hosts)
@@ -44,6 +47,32 @@ public sealed class SingleServerDiscoveryTests(LabFixture fixture) : SingleServe
         Assert.Equal(adopted.Postgres, Assert.Single(refused.As<DrTopology>()).Postgres);
         await ShellAsync(Assert.Single(refused.Warnings).Split('\n')[^1]);
         Assert.Empty(Run(From(ZabbixHost)).Warnings);
+    }
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task The_backups_of_an_earlier_installation_and_the_repository_of_another_stanza_stay()
+    {
+        const string Command = "Initialize-DrDeployment /mnt/backup/pgbackrest";
+        const string Other = "[global]\nrepo1-path=/var/lib/pgbackrest\n[other]\npg1-path=/other\n";
+        BeginBackups();
+        Run("Invoke-PgBackRestBackup Full; Invoke-PgBackRestBackup Full");
+        var old = Run("Get-PgBackRestBackup").As<PgBackRestBackup>().Select(set => set.Label).ToList();
+        var passphrase = await ShellAsync("sed -n 's/^repo1-cipher-pass=//p' $(find /etc -name pgbackrest.conf)");
+        await ShellAsync($"for file in $(find /etc -name pgbackrest.conf); do printf '{Other}' >$file; done");
+        Run($"{Discovery} -Force");
+        ChangeTopology(text => text);
+        var file = Path.Combine(Path.GetDirectoryName(TopologyFile)!, "secrets", "BACKUP_ENCRYPTION_KEY");
+        Refuse(Command, "RepositoryEncryptionDiffers", file);
+        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+        await File.WriteAllTextAsync(file, passphrase);
+        File.SetUnixFileMode(file, UnixFileMode.UserRead);
+
+        await ProtectAsync("/mnt/backup/pgbackrest");
+
+        Assert.Empty(old.Except(Run("Get-PgBackRestBackup").As<PgBackRestBackup>().Select(set => set.Label)));
+        var help = await ShellAsync("runuser -u postgres -- pgbackrest --stanza=other help backup");
+        Assert.DoesNotMatch("current=(aes-256-cbc|/mnt/backup)", help);
     }
 
     [Fact]

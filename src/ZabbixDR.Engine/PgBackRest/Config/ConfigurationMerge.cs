@@ -32,7 +32,8 @@ internal static class ConfigurationMerge
                 var all = All();
                 if (!entry.IsMetBy(all.InEffect(stanza, command, entry.Name)))
                 {
-                    text.Set(SectionFor(entry, all, stanza, command), entry.Name, entry.Value);
+                    var isOwn = IsOfOneStanza(entry, entries, before, stanza);
+                    text.Set(SectionFor(entry, all, stanza, command, isOwn), entry.Name, entry.Value);
                 }
             }
         }
@@ -68,11 +69,24 @@ internal static class ConfigurationMerge
     private static string CompressionOf(ConfigurationText text, string stanza) =>
         text.InEffect(stanza, null, Type) ?? (text.InEffect(stanza, null, "compress") == "n" ? "none" : "gz");
 
-    // Other stanzas inherit from [global]. A retention type there would turn their own numbers into another unit.
-    private static string SectionFor(ConfigurationEntry entry, ConfigurationText all, string stanza, string? command)
+    // Other stanzas inherit from [global]. Another location or passphrase there would stop their archiving, and a
+    // retention would expire their backups. But a new login for the same bucket is needed by all of them.
+    private static bool IsOfOneStanza(
+        ConfigurationEntry entry, IReadOnlyList<ConfigurationEntry> entries, ConfigurationText host, string stanza)
+    {
+        var repository = entry.Name.Split('-')[0];
+        var isSameBucket = entries
+            .Where(one => one.Name == $"{repository}-s3-bucket" || one.Name == $"{repository}-s3-endpoint")
+            .All(one => one.IsMetBy(host.InEffect(stanza, null, one.Name)));
+        var isLogin = entry.Name == $"{repository}-s3-key" || entry.Name == $"{repository}-s3-key-secret";
+        return repository.StartsWith("repo", StringComparison.Ordinal) && !(isLogin && isSameBucket);
+    }
+
+    private static string SectionFor(
+        ConfigurationEntry entry, ConfigurationText all, string stanza, string? command, bool isOwn)
     {
         var section = all.SectionInEffect(stanza, command, entry.Name) ?? entry.Section;
         var isShared = section.Split(':')[0] == ConfigurationText.Global && all.Stanzas.Any(other => other != stanza);
-        return isShared && entry.Name.Contains("-retention-", StringComparison.Ordinal) ? stanza : section;
+        return isShared && isOwn ? stanza : section;
     }
 }

@@ -36,11 +36,20 @@ internal sealed record RepositoryFiles(INode Node, string? User, int Number, Sto
     public async Task<bool> HasStanzaAsync(string stanza, CancellationToken cancellation) =>
         (await ListAsync($"archive/{stanza}", [], cancellation).ConfigureAwait(false)).Any(IsInfo);
 
-    /// <summary>Whether any database, ours or another one, has a folder for its WAL.</summary>
-    public async Task<bool> HasAnyStanzaAsync(CancellationToken cancellation)
+    /// <summary>Whether a stanza is encrypted; null if it does not exist.</summary>
+    public async Task<bool?> IsEncryptedAsync(string stanza, CancellationToken cancellation)
     {
-        using var listing = await ReadListingAsync("archive", [], cancellation).ConfigureAwait(false);
-        return listing.RootElement.EnumerateObject().Any(entry => entry.Name != ".");
+        var files = await ListAsync($"archive/{stanza}", [], cancellation).ConfigureAwait(false);
+        if (files.FirstOrDefault(IsInfo) is not { } info)
+        {
+            return null;
+        }
+
+        // pgBackRest encrypts as openssl enc does (src/common/crypto/cipherBlock.c).
+        var get = Complete(new ObservingCommand("sh", Arguments("", "get", info.Path[1..])), "read", info);
+        var result = await Node.RunAsync(get, cancellation).ConfigureAwait(false);
+        Require(get, result);
+        return result.Output.StartsWith("Salted__", StringComparison.Ordinal);
     }
 
     /// <summary>Fetches a file into a nameless one in a folder of this machine.</summary>
@@ -151,7 +160,7 @@ internal sealed record RepositoryFiles(INode Node, string? User, int Number, Sto
     private Task<IReadOnlyList<PlacedFile>> ListAllAsync(string stanza, CancellationToken cancellation) =>
         ListAsync($"{Folder}/archive/{stanza}".TrimEnd('/'), ["--recurse"], cancellation);
 
-    private async Task<JsonDocument> ReadListingAsync(string folder, string[] options, CancellationToken stop)
+    private async Task<IReadOnlyList<PlacedFile>> ListAsync(string folder, string[] options, CancellationToken stop)
     {
         var arguments = Arguments(["", "list", .. options, "repo-ls", folder]);
         var list = Complete(new ObservingCommand("sh", arguments), "list", new(folder, 0)) with
@@ -168,12 +177,7 @@ internal sealed record RepositoryFiles(INode Node, string? User, int Number, Sto
             throw PgBackRestErrors.From(Node.Name, list, 0, warning);
         }
 
-        return JsonDocument.Parse(answer);
-    }
-
-    private async Task<IReadOnlyList<PlacedFile>> ListAsync(string folder, string[] options, CancellationToken stop)
-    {
-        using var listing = await ReadListingAsync(folder, options, stop).ConfigureAwait(false);
+        using var listing = JsonDocument.Parse(answer);
         return
         [
             .. from entry in listing.RootElement.EnumerateObject()

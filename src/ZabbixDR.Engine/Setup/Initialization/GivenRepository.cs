@@ -31,7 +31,7 @@ public sealed partial class GivenRepository
 
     /// <summary>Takes the keys of a repository, as the topology file has them.</summary>
     public static GivenRepository Of(IEnumerable<(string Name, object? Value)> keys, string? site) =>
-        new(keys.OrderBy(key => key.Name, StringComparer.Ordinal), site);
+        new(keys.Select(key => (Name: CamelCase(key.Name), key.Value)).OrderBy(key => key.Name), site);
 
     /// <summary>The changes that make this the repository; null if the topology has several others.</summary>
     internal TopologyChanges? ApplyTo(TopologyChanges file)
@@ -75,6 +75,11 @@ public sealed partial class GivenRepository
         var errors = read.Diagnostics.Where(one => one.Severity == DiagnosticSeverity.Error).Select(one => one.Message);
         return read.Topology?.PgBackRest?.Repository ?? throw RepositoryInvalid(string.Join(' ', errors).TrimEnd('.'));
     }
+
+    // In PowerShell, the keys of a hash table usually begin with a capital.
+    private static string CamelCase(string name) => name is [var first, .. var rest]
+        ? char.ToLowerInvariant(first) + rest
+        : name;
 
     private static string ToYaml(object? value) => value switch
     {

@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Repository;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Setup.Initialization;
 
@@ -54,20 +55,45 @@ internal static class PgBackRestSetup
             node => InstallPgBackRestConfiguration.PrepareAsync(deployment, node, merge: true, cancellation)));
 
     /// <summary>
-    /// Whether a repository has no stanza of any database. It needs no passphrase, and no configuration on the node.
+    /// Whether the stanza in a repository is encrypted; null if there is none yet. It needs no passphrase, and no
+    /// configuration on the node.
     /// </summary>
-    public static async Task<bool> IsEmptyAsync(
+    public static async Task<bool?> IsEncryptedAsync(
         DeploymentSession deployment, RepositorySettings repository, CancellationToken cancellation)
     {
         var node = RepositoryHost.Of(deployment, repository) ?? deployment.Nodes.With(NodeRole.Postgres)[0];
         await RepositoryGuard.DemandAsync(node, repository, cancellation).ConfigureAwait(false);
         await RepositoryGuard.DemandMountOfFstabAsync(node, repository, cancellation).ConfigureAwait(false);
+        await RequireWritableAsync(deployment, repository, cancellation).ConfigureAwait(false);
         var files = new RepositoryFiles(
             node,
             deployment.PgBackRest.UserOn(node.Definition),
             repository.Number,
             await ReadOptionsAsync(deployment, node, repository, cancellation).ConfigureAwait(false));
-        return !await files.HasAnyStanzaAsync(cancellation).ConfigureAwait(false);
+        return await files.IsEncryptedAsync(deployment.PgBackRest.Stanza, cancellation).ConfigureAwait(false);
+    }
+
+    // Otherwise the stanza's creation would fail only after the keys and the configuration were written.
+    private static async Task RequireWritableAsync(
+        DeploymentSession deployment, RepositorySettings repository, CancellationToken cancellation)
+    {
+        const string Script = """until [ -e "$1" ]; do set -- "$(dirname -- "$1")"; done; [ -w "$1" ]""";
+        var nodes = RepositoryHost.Of(deployment, repository) is { } host
+            ? [host]
+            : deployment.Nodes.With(NodeRole.Postgres);
+        foreach (var node in repository.Type.IsFileSystem() ? nodes : [])
+        {
+            var user = deployment.PgBackRest.UserOn(node.Definition);
+            var test = new ObservingCommand("sh", "-c", Script, "zabbixdr", repository.Path)
+            {
+                User = user,
+                AcceptedExitCodes = [0, 1],
+            };
+            if ((await node.RunAsync(test, cancellation).ConfigureAwait(false)).ExitCode != 0)
+            {
+                throw RepositoryNotWritable(node, repository.Path, user);
+            }
+        }
     }
 
     // The topology lacks the login of some types of storage. For the others, the node may still name another place.
@@ -81,4 +107,13 @@ internal static class PgBackRestSetup
                 ConfigurationContent.OfRepository(repository with { CipherPass = null }, read));
         return StorageOptions.In(text, deployment.PgBackRest.Stanza, repository);
     }
+
+    /// <error>The user of pgBackRest cannot write to the directory of a new repository.</error>
+    private static DrException RepositoryNotWritable(INode node, string path, string user) => DrException.Of(
+        DrErrorKind.Precondition,
+        node.Name,
+        $"Checking the repository {path}",
+        $"{user} cannot write there",
+        "Nothing was changed. Make sure that the storage is mounted. Then run this there as root: "
+            + ShellQuoting.Quote(["install", "-d", "-o", user, "-m", "750", path]));
 }

@@ -1,4 +1,6 @@
+using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Setup.Initialization;
 
@@ -9,34 +11,41 @@ internal static class RepositoryChoice
     private const string Proposed = "/var/lib/pgbackrest";
 
     /// <summary>The topology file with the repository that the user has named.</summary>
-    public static async Task<TopologyChanges> MakeAsync(
-        DeploymentSession connected, GivenRepository? given, CancellationToken cancellation)
+    public static TopologyChanges Make(string path, GivenRepository? given)
     {
-        var file = TopologyChanges.Of(connected.Topology.Path);
-        var present = connected.With(file.Topology);
-        await using var closing = present.ConfigureAwait(false);
+        var file = TopologyChanges.Of(path);
+        var changed = given is null || file.Topology.PgBackRest is null ? file : given.ApplyTo(file);
+        var data = file.Topology.Postgres?.DataDirectory?.TrimEnd('/');
+        var inside = changed?.Topology.PgBackRest?.Repositories.FirstOrDefault(one => one.Type.IsFileSystem()
+            && one.Host is null && data is not null && $"{one.Path}/".StartsWith($"{data}/", StringComparison.Ordinal));
+        return inside is not null
+            ? throw RepositoryInDataDirectory(inside.Path)
+            : changed ?? throw RepositoryInUse("the topology lists several other repositories");
+    }
 
-        // This throws if the topology has no section pgbackrest.
-        _ = present.PgBackRest;
-        var old = file.Topology.PgBackRest!.Repository;
-        var changed = given is null ? file : given.ApplyTo(file) ?? throw RepositoryInUse(file.Topology);
-        if (GivenRepository.IsSamePlace(old, changed.Topology.PgBackRest!.Repository))
+    /// <summary>Refuses to point a working archiver at another place, which would leave its backups behind.</summary>
+    public static async Task RequireUnmovedAsync(
+        DeploymentSession deployment, IEnumerable<InstallPgBackRestConfiguration> files, CancellationToken cancellation)
+    {
+        if (files.FirstOrDefault(file => file.MovesRepository) is { } moved
+            && await PgBackRestSetup.IsNamedByArchiverAsync(deployment, cancellation).ConfigureAwait(false))
         {
-            return changed;
+            throw RepositoryInUse($"pgBackRest already archives to another place, which {moved.Path} names");
+        }
+    }
+
+    /// <summary>The changes that open the stanza which a repository already has.</summary>
+    public static TopologyChanges Open(TopologyChanges file, RepositorySettings repository, bool isEncrypted)
+    {
+        if (isEncrypted == (repository.CipherPass is not null))
+        {
+            return file;
         }
 
-        bool isUsed;
-        try
-        {
-            isUsed = !await PgBackRestSetup.IsEmptyAsync(present, old, cancellation).ConfigureAwait(false);
-        }
-        catch (DrException)
-        {
-            // A repository that cannot be read may be the mistake of an earlier attempt, which the user now corrects.
-            isUsed = await PgBackRestSetup.IsNamedByArchiverAsync(present, cancellation).ConfigureAwait(false);
-        }
-
-        return isUsed ? throw RepositoryInUse(file.Topology) : changed;
+        var opened = isEncrypted ? TopologyDefaults.WithPassphrase(file, repository) : null;
+        return opened is not null && opened.NewKeys.Count == file.NewKeys.Count
+            ? opened
+            : throw RepositoryEncryptionDiffers(repository, opened?.NewKeys[^1]);
     }
 
     /// <summary>Whether a repository is still as discovery proposes it.</summary>
@@ -88,13 +97,35 @@ internal static class RepositoryChoice
     }
 
     /// <error>Initialize-DrDeployment was given another repository than the one in use.</error>
-    private static DrException RepositoryInUse(DrTopology topology) => DrException.Of(
+    private static DrException RepositoryInUse(string finding) => DrException.Of(
         DrErrorKind.Precondition,
         null,
         "Choosing the repository",
-        $"pgBackRest already uses {string.Join(" and ", topology.PgBackRest!.Repositories.Select(one => one.Path))}",
-        "Nothing was changed. To keep these backups, run the command without -Repository. To add a repository, list "
-            + "both under pgbackrest.repositories in the topology file, and then run it without -Repository.");
+        finding,
+        "Nothing was changed. To keep the present backups, make sure that the topology file names their repository, "
+            + "and run the command without -Repository. To add a repository, list both under pgbackrest.repositories.");
+
+    /// <error>The repository has a stanza whose encryption is not the one that the topology states.</error>
+    private static DrException RepositoryEncryptionDiffers(RepositorySettings repository, string? file) =>
+        DrException.Of(
+            DrErrorKind.Precondition,
+            null,
+            $"Opening the repository {repository.Path}",
+            file is null
+                ? "it has backups that are not encrypted, but the topology has a cipherPass"
+                : "it has encrypted backups, and their passphrase is not known",
+            file is null
+                ? "Nothing was changed. Remove cipherPass from the topology file, and the cipher options from "
+                    + "pgbackrest.conf if they are there. Or choose an empty repository."
+                : $"Nothing was changed. Write the passphrase into {file}, with mode 0600, and run the command again.");
+
+    /// <error>The repository would be inside PostgreSQL's data directory.</error>
+    private static DrException RepositoryInDataDirectory(string path) => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        "Choosing the repository",
+        $"{path} is in PostgreSQL's data directory, which a recovery replaces",
+        "Choose storage on another machine.");
 
     /// <error>Initialize-DrDeployment needs -Repository, because pgBackRest is not set up yet.</error>
     private static DrException RepositoryRequired() => DrException.Of(

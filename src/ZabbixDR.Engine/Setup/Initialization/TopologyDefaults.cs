@@ -8,10 +8,9 @@ internal static class TopologyDefaults
     /// <summary>Encrypts empty repositories, and limits their size. A repository in use cannot be encrypted.</summary>
     public static TopologyChanges ForEmpty(TopologyChanges file, IEnumerable<RepositorySettings> empty)
     {
-        var isOnly = file.Topology.PgBackRest is { OtherRepositories: [], Repository.Number: 1 };
         foreach (var repository in empty)
         {
-            var section = isOnly ? "pgbackrest" : $"pgbackrest.repositories.{repository.Number}";
+            var section = SectionOf(file, repository);
             if (repository is { RetentionFull: null, RetentionDays: null })
             {
                 file = file.Has($"{section}.retention")
@@ -19,14 +18,16 @@ internal static class TopologyDefaults
                     : file.With($"{section}.retention", "{ full: 4 }");
             }
 
-            if (repository.CipherPass is null)
-            {
-                var suffix = repository.Number == 1 ? "" : $"_{repository.Number}";
-                file = file.WithSecret($"{section}.cipherPass", DraftDefaults.CipherPassVariable + suffix);
-            }
+            file = repository.CipherPass is null ? WithPassphrase(file, repository) : file;
         }
 
         return file;
+    }
+
+    public static TopologyChanges WithPassphrase(TopologyChanges file, RepositorySettings repository)
+    {
+        var suffix = repository.Number == 1 ? "" : $"_{repository.Number}";
+        return file.WithSecret($"{SectionOf(file, repository)}.cipherPass", DraftDefaults.CipherPassVariable + suffix);
     }
 
     /// <summary>Encrypts the configuration archives, and stores copies in the repository.</summary>
@@ -44,4 +45,7 @@ internal static class TopologyDefaults
 
         return file.Has("configuration.inRepository") ? file : file.With("configuration.inRepository", "true");
     }
+
+    private static string SectionOf(TopologyChanges file, RepositorySettings repository) =>
+        file.Has("pgbackrest.repositories") ? $"pgbackrest.repositories.{repository.Number}" : "pgbackrest";
 }

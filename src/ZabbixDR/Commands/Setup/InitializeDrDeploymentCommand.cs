@@ -70,20 +70,20 @@ public sealed class InitializeDrDeploymentCommand : DeploymentCmdlet
         {
             Say("Everything is already set up.");
         }
-        else if (AskToChange(plan.Describe(), "Do all of this?", "Protect the deployment") is { } permit)
+        else if (AskToChange(plan.Describe(), "Do all of this?", "Set up the backups") is { } permit)
         {
             if (plan.Mount is { } mount)
             {
                 plan.SaveLocation(permit);
                 await ReconnectAsync();
-                Run(mount, plan.Steps.Count + 1);
+                Run(mount, plan.Steps.Count + 1, cancellation);
                 plan = await PlanInitialization.RunAsync(Deployment, given, Switchover, cancellation);
             }
 
             plan.Save(permit);
             await ReconnectAsync();
             var total = _steps + plan.Steps.Count;
-            plan.Steps.ToList().ForEach(step => Run(step, total));
+            plan.Steps.ToList().ForEach(step => Run(step, total, cancellation));
         }
         else
         {
@@ -103,8 +103,9 @@ public sealed class InitializeDrDeploymentCommand : DeploymentCmdlet
         }
     }
 
-    private void Run(InitializationStep step, int total)
+    private void Run(InitializationStep step, int total, CancellationToken cancellation)
     {
+        cancellation.ThrowIfCancellationRequested();
         Say($"Step {++_steps} of {total}: {step.Title}");
         Run(step);
     }

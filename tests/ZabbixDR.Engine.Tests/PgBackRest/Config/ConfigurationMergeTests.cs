@@ -48,6 +48,36 @@ public sealed class ConfigurationMergeTests
         Assert.Equal(new Retention(2, null, null), Retention.In(merged, "other", 1));
     }
 
+    [Theory]
+    [InlineData("[global]\nrepo1-path=/old\n[other]\npg1-path=/other\n")]
+    [InlineData("[global]\n[other]\npg1-path=/other\nrepo1-path=/old\n")]
+    public void Another_stanza_keeps_its_repositories_and_their_encryption(string host)
+    {
+        ConfigurationEntry[] entries =
+        [
+            new("global", "repo1-path", "/new", "", false),
+            new("global", "repo1-cipher-type", "aes-256-cbc", "", false),
+            new("global", "repo2-path", "/second", "", false),
+        ];
+
+        var merged = ConfigurationMerge.Of(host, "", "main", entries);
+
+        Assert.Equal(["/old", null, null], entries.Select(entry => entry.ValueIn(merged, "other")));
+        Assert.Equal(entries.Select(entry => entry.Value), entries.Select(entry => entry.ValueIn(merged, "main")));
+    }
+
+    [Theory]
+    [InlineData("shared", "new")]
+    [InlineData("own", "old")]
+    public void Another_stanza_gets_a_new_key_only_for_the_same_bucket(string bucket, string key)
+    {
+        const string Host = "[global]\nrepo1-s3-bucket=shared\nrepo1-s3-key=old\n[other]\npg1-path=/other\n";
+        ConfigurationEntry[] entries =
+            [new("global", "repo1-s3-bucket", bucket, "", false), new("global", "repo1-s3-key", "new", "", false)];
+
+        Assert.Equal(key, ConfigurationMerge.Of(Host, "", "main", entries).InEffect("other", null, "repo1-s3-key"));
+    }
+
     [Fact]
     public void An_option_is_set_in_the_section_that_overrides_the_others()
     {

@@ -122,7 +122,8 @@ internal sealed record ConfirmExchange : ExaminingStep
         RecoveryTarget target, DateTimeOffset? last, ExaminedData data, CutoverNotes chosen, string owner)
     {
         var differences = data.Differences();
-        var isBack = differences.Any(finding => finding.Id.EndsWith(".back", StringComparison.Ordinal));
+        var isBack = differences.Any(
+            finding => finding.Id.EndsWith(".back", StringComparison.Ordinal) || finding.Id == "tables.rows");
         var nothing = isBack ? [] : new[] { "found no table, host or template that comes back" };
         var after = last is { } commit ? $"{commit.UtcDateTime:u}" : "the target";
         UserOption?[] options = [chosen.HoldAlerts ? null : s_hold, chosen.SuspendRetention ? null : s_suspend];
