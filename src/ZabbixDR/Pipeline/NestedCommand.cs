@@ -6,6 +6,11 @@ namespace ZabbixDR.Pipeline;
 /// <summary>Runs another cmdlet of the module in the same session, after the user has consented to it.</summary>
 internal static class NestedCommand
 {
+    // Without the preference, a terminating error would end only its statement, and the script would succeed.
+    // Without the redirections, the host would show the messages itself, past the streams of the calling cmdlet.
+    private const string Script =
+        "param($command, $arguments) $ErrorActionPreference = 'Stop'; & $command @arguments 3>&1 6>&1";
+
     /// <summary>Runs it without a prompt. Its first error ends it.</summary>
     /// <param name="name">The cmdlet.</param>
     /// <param name="parameters">Its arguments.</param>
@@ -29,10 +34,8 @@ internal static class NestedCommand
             (arguments["Confirm"], arguments["WhatIf"]) = (false, false);
         }
 
-        // Without the redirections, the host would show the messages itself, past the streams of the calling cmdlet.
         using var shell = PowerShell.Create(RunspaceMode.CurrentRunspace);
-        shell.AddScript("param($command, $arguments) & $command @arguments 3>&1 6>&1", useLocalScope: true)
-            .AddArgument(new CmdletInfo(name, type)).AddArgument(arguments);
+        shell.AddScript(Script, useLocalScope: true).AddArgument(new CmdletInfo(name, type)).AddArgument(arguments);
         var results = new List<object>();
         try
         {

@@ -8,7 +8,6 @@ public sealed class SingleServerDiscoveryTests(LabFixture fixture) : SingleServe
     private LabHost ZabbixHost => Lab.Plan.WithRole(LabPlan.ZabbixRole).Single();
 
     [Fact]
-    [Trait("Category", "Campaign")]
     public async Task A_failed_set_up_is_continued_and_the_next_discovery_finds_its_stanza()
     {
         Discover();

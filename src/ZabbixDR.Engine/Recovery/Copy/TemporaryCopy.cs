@@ -78,7 +78,7 @@ internal sealed record TemporaryCopy(
             if (failure is not null && plan.LeftOut.MayExplain(failure))
             {
                 (isFull, isStandby) = (true, plan.IsStandby);
-                operation.Warn($"The copy needs a table that was left out, so the whole database is restored: {failure}");
+                operation.Warn($"The copy needs a table that was left out, so all tables are restored: {failure}");
             }
             else if (failure is not null)
             {
