@@ -31,7 +31,7 @@ fi
 # "Hot Standby", Administrator's Overview). The control file has the primary's last values.
 control() {
     for d in "$data" "$elsewhere"; do
-        [ -n "$d" ] && [ -e "$d/global/pg_control" ] || continue
+        if [ -z "$d" ] || [ ! -e "$d/global/pg_control" ]; then continue; fi
         # A damaged file may be the reason for the recovery. pg_controldata prints its values all the same.
         values=$(LC_ALL=C "$bin/pg_controldata" -D "$d" 2>&1) || continue
         case $values in *' CRC '*) ;; *) printf '%s\n' "$values" ;; esac
