@@ -50,14 +50,17 @@ public sealed class CanaryTests(LabFixture fixture) : IAsyncLifetime, IDisposabl
         await using var watch = new ArgumentWatch(_canaries.Secrets);
 
         using var session = ModuleSession.Open();
-        var run = session.Run(
-            Session,
-            topology,
-            fixture.TopologyWith("file:etcd-root-password", $"file:{_files.Private("wrong", passphrase)}"),
-            fixture.Lab.TopologyFile,
-            new PSCredential(PasswordAccount.User, new NetworkCredential("", account.Password).SecurePassword));
+        var wrong = fixture.TopologyWith("file:etcd-root-password", $"file:{_files.Private("wrong", passphrase)}");
+        var login = new PSCredential(PasswordAccount.User, new NetworkCredential("", account.Password).SecurePassword);
 
-        var text = string.Join('\n', run.Require().As<string>());
+        // The watch only samples the processes. A fast machine ends one pass before it has taken enough samples.
+        var text = "";
+        for (var pass = 0; pass == 0 || (watch.Rounds <= 20 && pass < 10); pass++)
+        {
+            var run = session.Run(Session, topology, wrong, fixture.Lab.TopologyFile, login);
+            text += string.Join('\n', run.Require().As<string>());
+        }
+
         Assert.Contains("refused the user or the password", text, StringComparison.Ordinal);
         Assert.Empty(_canaries.In(text));
         Assert.Empty(await watch.EndAsync());
