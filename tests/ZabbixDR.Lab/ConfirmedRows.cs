@@ -30,6 +30,9 @@ internal sealed class ConfirmedRows : IAsyncDisposable
     /// <summary>The time during which no row was confirmed.</summary>
     public TimeSpan Outage { get; private set; }
 
+    /// <summary>The longest time between two rows, also if it is too short to count as an outage.</summary>
+    public TimeSpan LongestGap { get; set; }
+
     /// <param name="lab">The lab.</param>
     /// <param name="pause">The time between two rows; 50 ms by default.</param>
     public static async Task<ConfirmedRows> BeginAsync(TwoSiteLab lab, TimeSpan? pause = null)
@@ -128,6 +131,7 @@ internal sealed class ConfirmedRows : IAsyncDisposable
             if (await TryAsync(leader, $"delete from {Table} where id = {Count + 1} \\; "
                 + $"insert into {Table} values ({Count + 1})"))
             {
+                LongestGap = gap.Elapsed > LongestGap ? gap.Elapsed : LongestGap;
                 Outage += gap.Elapsed > s_usual ? gap.Elapsed : TimeSpan.Zero;
                 gap.Restart();
                 _log[Count + 1] = (sent, Stopwatch.GetTimestamp(), refusals.GetValueOrDefault(leader));

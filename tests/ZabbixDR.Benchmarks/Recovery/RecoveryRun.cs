@@ -92,6 +92,7 @@ internal sealed class RecoveryRun(Disaster disaster, ConfirmedRows rows)
     {
         using var stop = new CancellationTokenSource();
         var (clock, outageBefore) = (Stopwatch.StartNew(), rows.Outage);
+        rows.LongestGap = TimeSpan.Zero;
         var (condition, rowsBefore) = (disaster.IsRecovered(DateTimeOffset.UtcNow), rows.Count);
         var served = WhenAsync(() => HoldsAsync(condition));
         var firstRow = WhenAsync(() => Task.FromResult(rows.Count > rowsBefore));
@@ -104,7 +105,9 @@ internal sealed class RecoveryRun(Disaster disaster, ConfirmedRows rows)
                 throw new InvalidOperationException("Zabbix or the client does not write after the recovery");
             }
 
-            var outage = disaster.StopsWrites ? await firstRow : (rows.Outage - outageBefore).TotalSeconds;
+            // An outage that is too short to be counted must not be reported as none.
+            var gaps = rows.Outage > outageBefore ? rows.Outage - outageBefore : rows.LongestGap;
+            var outage = disaster.StopsWrites ? await firstRow : gaps.TotalSeconds;
             return new(await served, outage, whole);
         }
         finally
