@@ -59,8 +59,11 @@ public abstract class SingleServerRebuildChain(LabFixture fixture) : SingleServe
     protected async Task<int> ArchiveWalAsync()
     {
         var archived = Rows.Count;
-        var segment = await QueryAsync("SELECT txid_current(), pg_walfile_name(pg_switch_wal())");
-        var query = $"SELECT last_archived_wal >= '{segment.Split('|')[1]}' FROM pg_stat_archiver";
+
+        // An empty segment is not closed, as right after a backup. So a commit must come first.
+        await QueryAsync("SELECT txid_current()");
+        var segment = await QueryAsync("SELECT pg_walfile_name(pg_switch_wal())");
+        var query = $"SELECT last_archived_wal >= '{segment}' FROM pg_stat_archiver";
         await Wait.UntilAsync(
             "the archive", TimeSpan.FromMinutes(1), async _ => await QueryAsync(query) == "t" ? null : "late", default);
         return archived;
