@@ -91,10 +91,9 @@ internal static class LostBackups
         {
             // The archive_command of another tool fills the disk too, if it fails.
             { IsFailing: false } when state.Topology.PgBackRest is null => null,
-            { ArchiveMode: PgArchiveMode.Off } when failure is { Kind: DrErrorKind.NotFound } =>
-                state.Topology.PgBackRest!.Repositories.All(RepositoryChoice.IsProposed)
-                    ? Of(NotSetUp, $"Choose storage for the backups, and give it to {s_initialize} -Repository.", null)
-                    : Of(NotSetUp, "Choose a time for a restart of PostgreSQL.", s_initialize),
+            { ArchiveMode: PgArchiveMode.Off }
+                when failure is { Kind: DrErrorKind.NotFound } && content is null or { Backups.Count: 0 } =>
+                WithoutSetUp() with { Loses = $"with {now.Wording.AllServers}, everything: there is no backup" },
             { ArchiveMode: PgArchiveMode.Off } => Of(
                 "WAL is not archived: archive_mode is off",
                 "Choose a time for a restart of PostgreSQL.",
@@ -150,6 +149,10 @@ internal static class LostBackups
 
         PgBackRestBackup NewestOf(IEnumerable<PgBackRestBackup> sets) =>
             ClockSkew.NewestFirst(sets, set => set.StoppedAt, state.PrimaryTime).First();
+
+        ScenarioDraft WithoutSetUp() => state.Topology.PgBackRest!.Repositories.All(RepositoryChoice.IsProposed)
+            ? Of(NotSetUp, $"Choose storage for the backups, and give it to {s_initialize} -Repository.", null)
+            : Of(NotSetUp, "Choose a time for a restart of PostgreSQL.", s_initialize);
 
         ScenarioDraft Of(string title, string? decision, AdvisedCommand? next) =>
             now.Scenario(title, IfYouWait.NoRecovery, Loss(now)) with

@@ -108,6 +108,7 @@ public sealed class SingleServerScenarioTests
         var scenario = JudgeScenario.Of(new(readings));
 
         Assert.Contains("Initialize-DrDeployment", scenario.Next ?? scenario.Decision, StringComparison.Ordinal);
+        Assert.EndsWith("everything: there is no backup", scenario.Loses, StringComparison.Ordinal);
     }
 
     [Fact]
