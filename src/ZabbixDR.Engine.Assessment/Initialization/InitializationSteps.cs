@@ -32,6 +32,9 @@ internal sealed class InitializationSteps(DrTopology before, TopologyChanges cha
     /// <summary>The jobs that should be installed.</summary>
     public IReadOnlyList<DrSchedule> Jobs { get; init; } = [];
 
+    /// <summary>Why the jobs of some hosts are missing from <see cref="Jobs"/>.</summary>
+    public IReadOnlyList<DrException> UnreadJobs { get; init; } = [];
+
     public static InitializationStep Mount(IEnumerable<MountRepository> mounts) => new(
         "Mount the repository, also at each boot",
         new("Mount-PgBackRestRepository"),
@@ -110,7 +113,8 @@ internal sealed class InitializationSteps(DrTopology before, TopologyChanges cha
         "Schedule backups, drills and checks",
         new("Install-DrSchedule"),
         Jobs.GroupBy(job => $"{job.Job} ({job.Schedule})", job => job.Node)
-            .Select(job => $"{job.Key} on {string.Join(", ", job)}"));
+            .Select(job => $"{job.Key} on {string.Join(", ", job)}")
+            .Concat(UnreadJobs.Select(failure => $"This step may fail: {failure.Message}")));
 
     private bool Fails(string[] ids, CheckStatus tolerated = CheckStatus.Pass) => checks?.Any(check =>
         ids.Contains(check.Id) && check.Status is not (CheckStatus.Pass or CheckStatus.Skipped)

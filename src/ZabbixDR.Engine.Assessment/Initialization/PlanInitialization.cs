@@ -56,8 +56,13 @@ public static class PlanInitialization
 
         RepositoryChoice.RequireChosen(repository, empty);
         changes = TopologyDefaults.ForArchives(TopologyDefaults.ForEmpty(changes, empty));
-        var (jobs, _) = await HostSchedule.ReadAllAsync(deployment, cancellation).ConfigureAwait(false);
-        var steps = new InitializationSteps(location.Topology, changes, checks) { Empty = empty, Jobs = jobs };
+        var (jobs, unread) = await HostSchedule.ReadAllAsync(deployment, cancellation).ConfigureAwait(false);
+        var steps = new InitializationSteps(location.Topology, changes, checks)
+        {
+            Empty = empty,
+            Jobs = jobs,
+            UnreadJobs = unread,
+        };
         var all = steps.List(files, archiving, switchover).ToList();
         return new InitializationPlan(location, changes)
         {
@@ -66,8 +71,8 @@ public static class PlanInitialization
             Downtime = archiving.IsDone switch
             {
                 true => "none",
-                _ when switchover => "a few seconds for the switchover, if WAL archiving needs a restart",
-                _ => "a few seconds while the primary restarts, if WAL archiving needs a restart",
+                _ when switchover => "during the switchover, if WAL archiving needs a restart",
+                _ => "while the primary restarts, if WAL archiving needs a restart",
             },
             Skipped = [.. all.Where(one => !one.IsNeeded).Select(one => one.Step.Title)],
         };

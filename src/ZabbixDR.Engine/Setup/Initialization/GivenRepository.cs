@@ -59,7 +59,7 @@ public sealed partial class GivenRepository
     }
 
     // Discovery takes a mounted export for a plain directory.
-    internal static bool IsSamePlace(RepositorySettings one, RepositorySettings other) =>
+    private static bool IsSamePlace(RepositorySettings one, RepositorySettings other) =>
         (one.Path.TrimEnd('/'), one.Endpoint, one.Bucket) == (other.Path.TrimEnd('/'), other.Endpoint, other.Bucket)
         && (one.Type == other.Type
             ? (one.Server, one.Export) == (other.Server, other.Export)
