@@ -29,6 +29,7 @@ public static class PlanInitialization
         await using var closing = deployment.ConfigureAwait(false);
         _ = deployment.PgBackRest;
         RepositoryChoice.RequireSecrets(deployment, cancellation);
+        await HostSchedule.RequireNameUnusedAsync(deployment, cancellation).ConfigureAwait(false);
         var isSetUp = await PgBackRestSetup.IsCompleteAsync(deployment, cancellation).ConfigureAwait(false);
 
         // A working configuration is left alone, even if Install-PgBackRestConfiguration would refuse it.

@@ -67,6 +67,11 @@ public sealed class HostSchedule
     public IEnumerable<(string Path, string Text)> Written =>
         _files.Where(file => !file.IsRight && file.Text is not null).Select(file => (file.Path, file.Text!));
 
+    /// <summary>A warning if the installation would replace the jobs of another deployment.</summary>
+    public IEnumerable<string> Displaced => IsRight || Conflict is null ? [] : [$"{Node.Name}: {Conflict.Warning}"];
+
+    private NameConflict? Conflict { get; init; }
+
     // The jobs whose timers have to be set or removed.
     private List<DrSchedule> Touched => [.. Jobs.Where(job =>
         _files.Any(file => file.Job == job.Job && !file.IsRight)
@@ -115,6 +120,19 @@ public sealed class HostSchedule
         }
 
         return (jobs, failures);
+    }
+
+    /// <summary>Refuses a deployment whose jobs on this machine would replace those of another one.</summary>
+    /// <exception cref="DrException"><c>DeploymentNameInUse</c>, <c>DeploymentNameUnfit</c>.</exception>
+    internal static async Task RequireNameUnusedAsync(DeploymentSession deployment, CancellationToken cancellation)
+    {
+        await foreach (var here in ReadAsync(deployment, [deployment.Nodes.Here], cancellation).ConfigureAwait(false))
+        {
+            if (here.Value?.FirstOrDefault(one => one is { IsRight: false, Conflict: not null }) is { } schedule)
+            {
+                throw schedule.Conflict!.DeploymentNameInUse();
+            }
+        }
     }
 
     /// <summary>Refuses nodes that can have no job.</summary>
@@ -240,7 +258,13 @@ public sealed class HostSchedule
             files.Add(timers.Compared(file, text));
         }
 
-        if (files.Select(file => ModuleRun.Read(file.Found)).FirstOrDefault(run => run is not null) is { } installed)
+        var installed = files.Select(file => ModuleRun.Read(file.Found)).FirstOrDefault(run => run is not null);
+        var conflict = installed is null ? null : NameConflict.Find(deployment.Topology, installed);
+        if (conflict is not null)
+        {
+            files = files.ConvertAll(file => file with { Found = null });
+        }
+        else if (installed is not null)
         {
             var asInstalled = FilesOf(deployment, host, timers, installed);
             files = [.. asInstalled.Zip(files, (file, old) => timers.Compared(file, old.Found))];
@@ -249,8 +273,11 @@ public sealed class HostSchedule
         var found = host.Jobs.Where(time => files.Exists(file => file.Job == time.Job && file.Found is not null));
         var states = await timers.ReadAsync(node, [.. found], cancellation).ConfigureAwait(false);
         var runs = await timers.ReadRunsAsync(node, host.Jobs, cancellation).ConfigureAwait(false);
-        var jobs = host.Jobs.Zip(runs, (time, run) => Describe(time, run));
-        return new HostSchedule(deployment, host, files, timers, [.. jobs.OfType<DrSchedule>()]);
+        var jobs = host.Jobs.Zip(runs, (time, run) => Describe(time, conflict is null ? run : null));
+        return new HostSchedule(deployment, host, files, timers, [.. jobs.OfType<DrSchedule>()])
+        {
+            Conflict = conflict,
+        };
 
         DrSchedule? Describe(JobTime time, JobRun? run)
         {
@@ -305,7 +332,10 @@ public sealed class HostSchedule
         _host,
         [.. files.Where(file => file.Job is not { } job || isChosen(job))],
         _timers,
-        [.. Jobs.Where(job => isChosen(job.Job))]);
+        [.. Jobs.Where(job => isChosen(job.Job))])
+    {
+        Conflict = Conflict,
+    };
 
     private bool IsWanted(DrScheduledJob job) => _files.Any(file => file.Job == job && file.Text is not null);
 

@@ -75,7 +75,7 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
     protected override async Task<HostSchedule> PrepareAsync(HostSchedule schedule, CancellationToken cancellation)
     {
         var wanted = await schedule.ToInstallAsync(ChosenOn(schedule), cancellation);
-        AddHostWarnings(wanted.Node.Name, await wanted.TryAsync(cancellation));
+        AddHostWarnings(wanted.Node.Name, [.. wanted.Displaced, .. await wanted.TryAsync(cancellation)]);
         return wanted;
     }
 

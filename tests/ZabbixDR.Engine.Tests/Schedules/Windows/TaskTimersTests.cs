@@ -197,6 +197,35 @@ public sealed class TaskTimersTests : IAsyncLifetime
         Assert.EndsWith("monitoring.hook needs the program /nonexistent/tell.", warning, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("one.invalid", false)]
+    [InlineData("two.invalid", true)]
+    public async Task Jobs_from_another_topology_file_are_foreign_if_it_has_other_addresses(
+        string address, bool isForeign)
+    {
+        await InstallAsync();
+        var (first, second) = (_deployment, Path.GetTempFileName());
+        await File.WriteAllTextAsync(second, (await File.ReadAllTextAsync(_file)).Replace("one.invalid", address));
+        await using var other = _deployment = DeploymentSession.Open(second, new SessionAccess());
+        try
+        {
+            var found = await ReadAsync();
+            var wanted = await found.ToInstallAsync(_ => true, default);
+            var refusal = await Record.ExceptionAsync(() => HostSchedule.RequireNameUnusedAsync(other, default));
+
+            var state = isForeign ? DrScheduleState.Missing : DrScheduleState.Installed;
+            Assert.Equal([state, state], found.Jobs.Select(job => job.State));
+            Assert.Equal(isForeign, found.ToRemove(_ => true).IsRight);
+            Assert.Equal(isForeign, wanted.Displaced.Any(warning => warning.Contains(_file)));
+            Assert.Equal(isForeign ? "DeploymentNameInUse" : null, (refusal as DrException)?.Id);
+        }
+        finally
+        {
+            _deployment = first;
+            File.Delete(second);
+        }
+    }
+
     private TaskService UseScheduler() => TaskService.Here = new TaskService(() => _scheduler);
 
     // It leaves the stand-in set for its caller.
