@@ -21,6 +21,14 @@ internal sealed class JobPrograms(DeploymentSession deployment)
     public static string SearchPath { get; } = EmbeddedText.Read("scheduled-jobs.sh").Split('\n')
         .First(line => line.StartsWith("PATH=", StringComparison.Ordinal));
 
+    /// <summary>The arguments for sh that run a command with only the variables that a scheduled job has.</summary>
+    public static string[] InJobEnvironment(params string[] command)
+    {
+        const string Account = "name=$(id -un) && home=$(getent passwd \"$name\" | cut -d: -f6) && cd / && ";
+        var start = $"exec env -i {SearchPath} LC_ALL=C TZ=UTC \"HOME=$home\" \"USER=$name\" \"$@\"";
+        return ["-c", Account + start, "sh", .. command];
+    }
+
     /// <summary>The path of the program that runs a host's jobs. No login user has a dot in its name.</summary>
     public string PathOn(ScheduledHost host) =>
         $"/usr/local/libexec/zabbixdr-{deployment.Topology.Name}.{(host.IsManagement ? "module" : "pgbackrest")}";

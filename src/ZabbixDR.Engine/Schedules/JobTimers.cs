@@ -64,8 +64,13 @@ internal abstract class JobTimers(string deployment)
         INode node, IReadOnlyList<JobTime> times, CancellationToken cancellation);
 
     /// <summary>The command that runs a job now, and ends with it. The job's log has the result.</summary>
+    /// <remarks>With the variables of this session, a job could succeed now and fail at its time.</remarks>
     public virtual ChangingCommand RunCommand(DrScheduledJob job, string program) =>
-        new(program, JobPrograms.NameOf(job)) { AcceptedExitCodes = [.. Enumerable.Range(0, 126)] };
+        new("sh", JobPrograms.InJobEnvironment(program, JobPrograms.NameOf(job)))
+        {
+            Title = $"{program} {JobPrograms.NameOf(job)}",
+            AcceptedExitCodes = [.. Enumerable.Range(0, 126)],
+        };
 
     /// <summary>Stops the timers of jobs, so that their files can be changed. Jobs that run go on.</summary>
     public virtual Task StopAsync(

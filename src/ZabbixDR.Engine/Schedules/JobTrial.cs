@@ -246,11 +246,5 @@ internal sealed class JobTrial(DeploymentSession deployment, ScheduledHost host,
         }
     }
 
-    // What scheduled-jobs.sh and as-user.sh leave to a job.
-    private static ObservingCommand InJob(params string[] command)
-    {
-        const string Account = "name=$(id -un) && home=$(getent passwd \"$name\" | cut -d: -f6) && cd / && ";
-        var start = $"exec env -i {JobPrograms.SearchPath} LC_ALL=C TZ=UTC \"HOME=$home\" \"USER=$name\" \"$@\"";
-        return new ObservingCommand("sh", ["-c", Account + start, "sh", .. command]);
-    }
+    private static ObservingCommand InJob(params string[] command) => new("sh", JobPrograms.InJobEnvironment(command));
 }
