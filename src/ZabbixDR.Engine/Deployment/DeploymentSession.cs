@@ -133,12 +133,13 @@ public sealed class DeploymentSession : IAsyncDisposable
     };
 
     /// <summary>Refuses a command that has no meaning for a single server.</summary>
+    /// <param name="subject">What needs the cluster, if it is only a parameter.</param>
     /// <exception cref="DrException"><c>ClusterRequired</c>.</exception>
-    public void RequireCluster()
+    public void RequireCluster(string subject = "This command")
     {
         if (Layout.Choose(cluster: false, singleServer: true))
         {
-            throw ClusterRequired();
+            throw ClusterRequired(subject);
         }
     }
 
@@ -167,8 +168,8 @@ public sealed class DeploymentSession : IAsyncDisposable
     }
 
     /// <error>The command needs a cluster, and the topology describes a single PostgreSQL server.</error>
-    private DrException ClusterRequired() => DrException.Saying(
-        DrErrorKind.Precondition, $"This command needs a cluster, but {Topology.Name} is a single PostgreSQL server.");
+    private DrException ClusterRequired(string subject) => DrException.Saying(
+        DrErrorKind.Precondition, $"{subject} needs a cluster, but {Topology.Name} is a single PostgreSQL server.");
 
     /// <error>The topology lacks a section that the command needs.</error>
     private DrException SectionMissing(string section) => DrException.Of(

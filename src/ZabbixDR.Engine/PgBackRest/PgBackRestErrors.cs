@@ -115,7 +115,8 @@ internal static partial class PgBackRestErrors
         DrException.Of(
             DrErrorKind.NotFound, node, $"Looking for the stanza {stanza}",
             $"{Named(repository)} does not have it. It has: {string.Join(", ", existing)}",
-            "Correct pgbackrest.stanza in the topology file, or create the stanza with pgbackrest stanza-create.");
+            "Correct pgbackrest.stanza in the topology file. If the backups are not set up yet, run "
+                + "Initialize-DrDeployment.");
 
     /// <error>The repository's directory is missing or empty.</error>
     public static DrException RepositoryMissing(string node, string stanza, int? repository, string? unmounted = null)
@@ -123,7 +124,7 @@ internal static partial class PgBackRestErrors
         var (cause, remedy) = unmounted is null
             ? ("the directory that pgbackrest.conf names on this node is missing or has no files",
                 "If it should have backups, this is the wrong storage: check that the right one is mounted. "
-                + "Run pgbackrest stanza-create only in a new repository.")
+                + "If the backups are not set up yet, run Initialize-DrDeployment.")
             : ($"/etc/fstab has a file system for {unmounted}, which is not mounted", $"Mount it: mount {unmounted}.");
         return DrException.Of(
             DrErrorKind.NotFound, node, $"Looking for the stanza {stanza}", $"{Named(repository)} is empty: {cause}",

@@ -186,8 +186,10 @@ internal static class TopologyRules
         {
             if (one.Site is { } site && !sites.Contains(site))
             {
-                var known = string.Join(", ", sites);
-                root.Error("pgbackrest", $"The site of repository {one.Number} is {site}. It must be one of {known}.");
+                var known = topology.Layout().Choose(
+                    cluster: $"one of {string.Join(", ", sites)}",
+                    singleServer: $"{RepositorySettings.External}, or be left out");
+                root.Error("pgbackrest", $"The site of repository {one.Number} is {site}. It must be {known}.");
             }
         }
     }

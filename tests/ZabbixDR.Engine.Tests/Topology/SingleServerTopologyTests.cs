@@ -33,6 +33,15 @@ public sealed class SingleServerTopologyTests
         Assert.Contains(error, Errors(TopologySamples.SingleServer.Replace(right, wrong)));
 
     [Fact]
+    public void A_wrong_site_of_the_repository_is_not_answered_with_a_site_that_the_file_lacks()
+    {
+        var text = TopologySamples.SingleServer
+            + "pgbackrest: { stanza: zabbix, repository: { type: posix, path: /backup, site: A } }\n";
+
+        Assert.Equal("The site of repository 1 is A. It must be external, or be left out.", Errors(text));
+    }
+
+    [Fact]
     public void A_cluster_without_its_patroni_section_is_still_an_error()
     {
         var text = TopologySamples.SingleServer.Replace($", {Unit}", "").Replace("{ address", "{ site: A, address")

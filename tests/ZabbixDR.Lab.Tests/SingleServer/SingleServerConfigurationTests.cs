@@ -33,7 +33,7 @@ public sealed class SingleServerConfigurationTests(LabFixture fixture) : SingleS
         Assert.Contains(undone.ToDo, task => task.Contains($"restart {Unit}", StringComparison.Ordinal));
         await ShellAsync($"systemctl restart {Unit}");
         Assert.StartsWith("77 ", await Lab.QueryAsync(Host, "zabbix", State));
-        Refuse("Compare-DrConfiguration -Twin", "ClusterRequired");
+        Refuse("Compare-DrConfiguration -Twin", "ClusterRequired", "-Twin needs a cluster");
     }
 
     [Fact]

@@ -44,7 +44,7 @@ internal sealed class ServerArchiving(
     {
         if (request.Switchover)
         {
-            deployment.RequireCluster();
+            deployment.RequireCluster("-Switchover");
         }
 
         var target = WalArchiving.TargetOf(deployment, request);

@@ -117,7 +117,7 @@ public sealed class CompareDrConfigurationCommand : ArchiveCmdlet
         var comparison = new ConfigurationComparison(Deployment.Configuration);
         if (Twin)
         {
-            Deployment.RequireCluster();
+            Deployment.RequireCluster("-Twin");
             Write(await comparison.WithTwinsAsync(nodes, ThrottleLimit, cancellation));
             return;
         }
