@@ -7,9 +7,13 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>Whether waiting helps a server that neither leads nor follows.</summary>
 internal static class StartingServer
 {
-    // A standby that cannot stream would follow a busy primary through the archive forever.
-    public static bool IsMoving(DeploymentState state, ServerReading server) =>
-        ServiceOf(state, server) is { Progress.IsMoving: true, Error.Value: not { IsOfStream: true } };
+    // A standby that cannot stream would follow a busy primary through the archive forever. Without PostgreSQL's
+    // programs, Patroni may copy the data again and again.
+    public static bool IsMoving(DeploymentState state, ServerReading server) => ServiceOf(state, server) is
+    {
+        Progress.IsMoving: true,
+        Error.Value: not ({ IsOfStream: true } or { IsOfServerProgram: true }),
+    };
 
     /// <summary>Why its own data will never let it start; null if that is not known.</summary>
     public static string? WhyNever(DeploymentState state, ServerReading server)

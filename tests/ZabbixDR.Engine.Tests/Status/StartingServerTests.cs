@@ -26,6 +26,17 @@ public sealed class StartingServerTests
     }
 
     [Fact]
+    public void Copying_data_is_no_reason_to_wait_while_the_program_of_PostgreSQL_is_missing()
+    {
+        var state = new SampleDeployment { StandbyState = "creating replica" }.Logging(
+            B,
+            "patroni.exceptions.PatroniException: Failed to get postgres version: [Errno 2] No such file or "
+                + "directory: '/usr/pgsql-17/bin/postgres'");
+
+        Assert.DoesNotContain("joins", Judge(state, B, new() { IsMoving = true }).Alone);
+    }
+
+    [Fact]
     public void A_new_replica_may_be_waiting_for_a_checkpoint() => Assert.Matches(
         "^the outcome is not known: .*checkpoint",
         Judge(new SampleDeployment { StandbyState = "creating replica" }, B, new()).Alone);
