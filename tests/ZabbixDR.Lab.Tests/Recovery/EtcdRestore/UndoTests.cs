@@ -140,8 +140,9 @@ public sealed class UndoTests : IAsyncLifetime
     {
         foreach (var member in s_members)
         {
-            await Lab.ExecCheckedAsync(
-                member, "sh", "-c", $"systemctl kill --signal=KILL etcd; systemctl stop etcd; rm -rf {Data}");
+            // If the stop begins before systemd has seen the process die, the unit ends as failed.
+            const string Kill = "systemctl kill --signal=KILL etcd; systemctl stop etcd; systemctl reset-failed etcd";
+            await Lab.ExecCheckedAsync(member, "sh", "-c", $"{Kill}; rm -rf {Data}");
         }
 
         await Lab.WaitForDemotionAsync();
