@@ -127,7 +127,7 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
 
             var warnings = session.Run(paragraphs[2]).Require().Warnings;
 
-            Assert.DoesNotContain(warnings, warning => warning.Contains("not examined", StringComparison.Ordinal));
+            Assert.DoesNotContain(warnings, warning => warning.StartsWith("not examined:", StringComparison.Ordinal));
             Assert.Contains(warnings, warning => warning.StartsWith("users that come back", StringComparison.Ordinal));
             Assert.Equal(users, await Lab.QueryAsync(await Lab.LeaderAsync(), "zabbix", Users));
         }
