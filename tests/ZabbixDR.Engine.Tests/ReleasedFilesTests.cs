@@ -113,8 +113,9 @@ public sealed class ReleasedFilesTests
 
     [Theory]
     [MemberData(nameof(Files), "finished/*")]
-    public void No_backup_is_due_after_a_released_run_that_took_its_own(string file) =>
-        Assert.Null(RunHistory.Merge([(RunHistory.Here, JournalLine.ReadAll(Text(file)))])!.DueBackup);
+    public void A_backup_is_due_only_after_a_released_run_that_skipped_its_own(string file) => Assert.Equal(
+        file.Contains("SkippedBackup", StringComparison.Ordinal),
+        RunHistory.Merge([(RunHistory.Here, JournalLine.ReadAll(Text(file)))])!.DueBackup is not null);
 
     // A journal has this status as a fact of a step that is done.
     [Theory]
@@ -178,7 +179,7 @@ public sealed class ReleasedFilesTests
     }
 
     [Theory]
-    [MemberData(nameof(Files), "topology.yaml")]
+    [MemberData(nameof(Files), "topology*.yaml")]
     public void A_discovered_topology_is_valid(string file) => Assert.Equal(
         Lines(file).Count(line => line.StartsWith("    address: ", StringComparison.Ordinal)),
         TopologyReader.Parse(PathOf(file), Text(file)).Require().Nodes.Count);
