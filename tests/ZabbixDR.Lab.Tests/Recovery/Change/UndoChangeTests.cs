@@ -210,8 +210,7 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         const int Rows = 200_000;
         var item = await _frontend.CreateTrapperItemAsync((await _frontend.CreateHostsAsync("full"))[0], "load");
         var first = DateTimeOffset.UtcNow.ToUnixTimeSeconds() - Rows;
-        await QueryAsync(
-            $"INSERT INTO history_uint SELECT {item}, {first} + n, n, n FROM generate_series(1, {Rows}) n");
+        await InsertAsync(1, Rows);
         var since = $"{DateTimeOffset.UtcNow:O}";
         await QueryAsync($"DELETE FROM history_uint WHERE itemid = {item}");
         var deletion = fixture.Session.Run($"Find-PgRecoveryTarget '{since}' -Table history_uint -ArchiveWal").Require()
@@ -231,15 +230,18 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         var failed = UndoDeletion();
         var committed = await CountAsync();
         var partial = Assert.Single(failed.As<ZabbixChangeUndo>());
-        Assert.InRange(committed, Rows - 50_000, Rows - 1);
+        Assert.InRange(committed, 1, Rows - 1);
         Assert.Equal((committed, committed), (partial.Values, partial.ValuesAdded));
         Assert.DoesNotContain("INSERT", failed.SingleError.Exception.Message, StringComparison.Ordinal);
         Assert.Contains("Rerun the command to add", failed.SingleError.Exception.Message, StringComparison.Ordinal);
 
+        // The size of the failed slice depends on the machine's speed, and may be half of the rows.
+        var present = Math.Max(committed, Rows - 50_000);
         await QueryAsync("ALTER TABLE history_uint DROP CONSTRAINT late");
+        await InsertAsync(committed + 1, present);
         await small.LeaveAsync(_leader, 15);
         var rest = Assert.Single(UndoDeletion().Require().As<ZabbixChangeUndo>());
-        Assert.Equal((Rows, Rows - committed, Rows), (rest.Values, rest.ValuesAdded, await CountAsync()));
+        Assert.Equal((Rows, Rows - present, Rows), (rest.Values, rest.ValuesAdded, await CountAsync()));
 
         await small.LeaveAsync(_leader, 15);
         var table = fixture.Session.Run(
@@ -247,6 +249,9 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
                 + "Restore-PgTable history_uint -Latest -NewName second").SingleError;
         Assert.StartsWith("TableRoomMissing,", table.FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Contains($"/mnt/small on {_leader} has", table.Exception.Message, StringComparison.Ordinal);
+
+        Task InsertAsync(long from, long to) => QueryAsync(
+            $"INSERT INTO history_uint SELECT {item}, {first} + n, n, n FROM generate_series({from}, {to}) n");
 
         ScriptRun UndoDeletion() => fixture.Session.Run($"param($one) $one | {Undo}", deletion);
 

@@ -66,8 +66,8 @@ public sealed class ExactRestoreTests(LabFixture fixture) : IAsyncLifetime
                 "Triggers that also need a host that is still deleted: 1. They come back with it.",
                 "Deleted at the same time, and still missing: mail-1, mail-3. To bring them back: "
                     + $"Restore-ZabbixHost -TargetXid {one.As<ZabbixHostRestore>()[0].Transaction}",
-                .. tables.Select(table => $"Values of {table} that were left out: 1, from 1970-01-01 00:00:01+00 to "
-                    + "1970-01-01 00:00:01+00. Their partition or chunk was dropped since."),
+                .. tables.Select(table => $"Values of {table} that were left out: 1, from 1970-01-01 00:00:01Z to "
+                    + "1970-01-01 00:00:01Z. Their partition or chunk was dropped since."),
             ],
             one.Warnings);
 
