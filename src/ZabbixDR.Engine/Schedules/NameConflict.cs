@@ -12,8 +12,8 @@ namespace ZabbixDR.Engine.Schedules;
 internal sealed record NameConflict(DrTopology Own, string OtherFile)
 {
     public string Warning => $"{Finding}. Installing this schedule replaces them. To keep both schedules, run "
-        + $"Uninstall-DrSchedule, and change the key name in {Own.Path}. Then connect to each deployment, and run "
-        + "Install-DrSchedule.";
+        + $"Uninstall-DrSchedule, and give this deployment another name in {Own.Path}. Then connect to each "
+        + "deployment, and run Install-DrSchedule.";
 
     private string Finding =>
         $"this machine has the scheduled jobs of another deployment with the name {Own.Name}, from {OtherFile}";
@@ -42,6 +42,6 @@ internal sealed record NameConflict(DrTopology Own, string OtherFile)
         null,
         "Planning the schedule",
         Finding,
-        $"Nothing was changed. Change the key name in {Own.Path}, connect again, and repeat the command. If the "
-            + "other topology file is outdated, delete it instead.");
+        $"Nothing was changed. Give this deployment another name in {Own.Path}, connect again, and repeat the "
+            + "command. If the other topology file is outdated, delete it instead.");
 }
