@@ -24,9 +24,9 @@ internal sealed class JobPrograms(DeploymentSession deployment)
     /// <summary>The arguments for sh that run a command with only the variables that a scheduled job has.</summary>
     public static string[] InJobEnvironment(params string[] command)
     {
-        const string Account = "name=$(id -un) && home=$(getent passwd \"$name\" | cut -d: -f6) && cd / && ";
-        var start = $"exec env -i {SearchPath} LC_ALL=C TZ=UTC \"HOME=$home\" \"USER=$name\" \"$@\"";
-        return ["-c", Account + start, "sh", .. command];
+        var script = "name=$(id -un) && home=$(getent passwd \"$name\" | cut -d: -f6) && cd / && "
+            + $"exec env -i {SearchPath} LC_ALL=C TZ=UTC \"HOME=$home\" \"USER=$name\" \"$@\"";
+        return ["-c", script, "sh", .. command];
     }
 
     /// <summary>The path of the program that runs a host's jobs. No login user has a dot in its name.</summary>
