@@ -15,7 +15,7 @@ internal sealed class CheckContext
     private readonly Lazy<Task<DeploymentState>> _state;
     private readonly Lazy<Task<RecoveryWindows>> _windows;
     private readonly Lazy<Task<IReadOnlyList<RepositoryView>>> _views;
-    private readonly Lazy<Task<(IReadOnlyList<DrSchedule>, IReadOnlyList<DrException>)>> _schedules;
+    private readonly Lazy<Task<DeploymentSchedule>> _schedules;
     private readonly Lazy<Task<ManagementRecord?>> _record;
 
     /// <summary>Prepares the run. Reads nothing yet.</summary>
@@ -32,7 +32,7 @@ internal sealed class CheckContext
         _state = new(() => KnownState is { } known ? Task.FromResult(known) : ReadStateAsync(cancellation));
         _views = new(() => ReadRepositoryViews.RunAsync(deployment, Servers, TimeLeft / 2, cancellation));
         _windows = new(() => ReadRecoveryWindows.RunAsync(deployment, null, thresholds.TimeLimit, cancellation));
-        _schedules = new(() => HostSchedule.ReadAllAsync(deployment, cancellation));
+        _schedules = new(() => ReadSchedules.OfAllAsync(deployment, cancellation));
         _record = new(() => ManagementRecord.ReadAsync(deployment, cancellation));
     }
 
@@ -99,8 +99,8 @@ internal sealed class CheckContext
         _views.Value.WaitAsync(cancellation);
 
     /// <summary>The scheduled jobs of all hosts, and the failures of those that could not be read.</summary>
-    public Task<(IReadOnlyList<DrSchedule> Jobs, IReadOnlyList<DrException> Failures)> SchedulesAsync(
-        CancellationToken cancellation) => _schedules.Value.WaitAsync(cancellation);
+    public Task<DeploymentSchedule> SchedulesAsync(CancellationToken cancellation) =>
+        _schedules.Value.WaitAsync(cancellation);
 
     /// <summary>What the management host has left on the nodes; null if there is nothing.</summary>
     public Task<ManagementRecord?> RecordAsync(CancellationToken cancellation) => _record.Value.WaitAsync(cancellation);

@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Backups.Mounting;
 using ZabbixDR.Engine.PgBackRest.Config;
+using ZabbixDR.Engine.Schedules;
 using ZabbixDR.Engine.Setup.Initialization;
 
 namespace ZabbixDR.Engine.Initialization;
@@ -10,7 +11,9 @@ namespace ZabbixDR.Engine.Initialization;
 /// <param name="before">The topology that the checks have used.</param>
 /// <param name="changes">The changes to it.</param>
 /// <param name="checks">The results for <see cref="CheckIds"/>; null while the stanza is missing.</param>
-internal sealed class InitializationSteps(DrTopology before, TopologyChanges changes, IReadOnlyList<DrCheck>? checks)
+/// <param name="schedule">The jobs that should be installed.</param>
+internal sealed class InitializationSteps(
+    DrTopology before, TopologyChanges changes, IReadOnlyList<DrCheck>? checks, DeploymentSchedule schedule)
 {
     private static readonly string[] s_backup = ["backup.exists", "backup.age", "backup.full-age", "recovery.window"];
     private static readonly string[] s_snapshot = ["etcd.snapshot-age", "repository.copies"];
@@ -28,12 +31,6 @@ internal sealed class InitializationSteps(DrTopology before, TopologyChanges cha
 
     /// <summary>The repositories that have no stanza yet.</summary>
     public IReadOnlyList<RepositorySettings> Empty { get; init; } = [];
-
-    /// <summary>The jobs that should be installed.</summary>
-    public IReadOnlyList<DrSchedule> Jobs { get; init; } = [];
-
-    /// <summary>Why the jobs of some hosts are missing from <see cref="Jobs"/>.</summary>
-    public IReadOnlyList<DrException> UnreadJobs { get; init; } = [];
 
     public static InitializationStep Mount(IEnumerable<MountRepository> mounts) => new(
         "Mount the repository, also at each boot",
@@ -112,9 +109,9 @@ internal sealed class InitializationSteps(DrTopology before, TopologyChanges cha
     private InitializationStep Schedule() => new(
         "Schedule backups, drills and checks",
         new("Install-DrSchedule"),
-        Jobs.GroupBy(job => $"{job.Job} ({job.Schedule})", job => job.Node)
+        schedule.Jobs.GroupBy(job => $"{job.Job} ({job.Schedule})", job => job.Node)
             .Select(job => $"{job.Key} on {string.Join(", ", job)}")
-            .Concat(UnreadJobs.Select(failure => $"This step may fail: {failure.Message}")));
+            .Concat(schedule.Failures.Select(failure => $"This step may fail: {failure.Message}")));
 
     private bool Fails(string[] ids, CheckStatus tolerated = CheckStatus.Pass) => checks?.Any(check =>
         ids.Contains(check.Id) && check.Status is not (CheckStatus.Pass or CheckStatus.Skipped)

@@ -29,7 +29,6 @@ public static class PlanInitialization
         await using var closing = deployment.ConfigureAwait(false);
         _ = deployment.PgBackRest;
         RepositoryChoice.RequireSecrets(deployment, cancellation);
-        await HostSchedule.RequireNameUnusedAsync(deployment, cancellation).ConfigureAwait(false);
         var isSetUp = await PgBackRestSetup.IsCompleteAsync(deployment, cancellation).ConfigureAwait(false);
 
         // A working configuration is left alone, even if Install-PgBackRestConfiguration would refuse it.
@@ -57,12 +56,15 @@ public static class PlanInitialization
 
         RepositoryChoice.RequireChosen(repository, empty);
         changes = TopologyDefaults.ForArchives(TopologyDefaults.ForEmpty(changes, empty));
-        var (jobs, unread) = await HostSchedule.ReadAllAsync(deployment, cancellation).ConfigureAwait(false);
-        var steps = new InitializationSteps(location.Topology, changes, checks)
+        var schedule = await ReadSchedules.OfAllAsync(deployment, cancellation).ConfigureAwait(false);
+        if (schedule.Conflict is { } conflict)
+        {
+            throw conflict.DeploymentNameInUse();
+        }
+
+        var steps = new InitializationSteps(location.Topology, changes, checks, schedule)
         {
             Empty = empty,
-            Jobs = jobs,
-            UnreadJobs = unread,
         };
         var all = steps.List(files, archiving, switchover).ToList();
         return new InitializationPlan(location, changes)

@@ -90,7 +90,7 @@ internal static class ReadMeasurements
     private static async Task<IReadOnlyList<JobMeasurement>> JobsAsync(DeploymentSession deployment, Deadline deadline)
     {
         var read = await deadline.AskAsync(null, "Reading the scheduled jobs", async stop =>
-            (await HostSchedule.ReadAllAsync(deployment, stop).ConfigureAwait(false)).Jobs).ConfigureAwait(false);
+            (await ReadSchedules.OfAllAsync(deployment, stop).ConfigureAwait(false)).Jobs).ConfigureAwait(false);
         var jobs =
             from node in deployment.Nodes.All.Union([deployment.Nodes.Here])
             from host in ScheduledHost.On(deployment, node)

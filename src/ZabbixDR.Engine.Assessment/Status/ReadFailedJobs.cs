@@ -45,7 +45,8 @@ internal static class ReadFailedJobs
         DeploymentSession deployment, INode node, CancellationToken cancellation)
     {
         var jobs = new List<DrSchedule>();
-        await foreach (var outcome in HostSchedule.ReadAsync(deployment, [node], cancellation).ConfigureAwait(false))
+        var outcomes = ReadSchedules.OfNodesAsync(deployment, [node], cancellation);
+        await foreach (var outcome in outcomes.ConfigureAwait(false))
         {
             jobs.AddRange((outcome.Value ?? throw outcome.Failure!).SelectMany(schedule => schedule.Jobs));
         }

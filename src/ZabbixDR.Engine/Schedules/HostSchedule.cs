@@ -2,7 +2,6 @@ using System.Text;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Schedules.Windows;
 
@@ -19,7 +18,7 @@ public sealed class HostSchedule
     private readonly IReadOnlyList<HostFile> _files;
     private readonly JobTimers _timers;
 
-    private HostSchedule(
+    internal HostSchedule(
         DeploymentSession deployment,
         ScheduledHost host,
         IReadOnlyList<HostFile> files,
@@ -70,85 +69,12 @@ public sealed class HostSchedule
     /// <summary>A warning if the installation would replace the jobs of another deployment.</summary>
     public IEnumerable<string> Displaced => IsRight || Conflict is null ? [] : [$"{Node.Name}: {Conflict.Warning}"];
 
-    private NameConflict? Conflict { get; init; }
+    internal NameConflict? Conflict { get; init; }
 
     // The jobs whose timers have to be set or removed.
     private List<DrSchedule> Touched => [.. Jobs.Where(job =>
         _files.Any(file => file.Job == job.Job && !file.IsRight)
         || (job.State == DrScheduleState.Stopped && IsWanted(job.Job)))];
-
-    /// <summary>
-    /// Reads the schedules of the hosts among some nodes. A host has several if it is both a node and this machine.
-    /// </summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="nodes">The nodes.</param>
-    /// <param name="cancellation">Ends the wait.</param>
-    /// <exception cref="DrException"><c>DeploymentNameUnfit</c>.</exception>
-    public static IAsyncEnumerable<NodeOutcome<IReadOnlyList<HostSchedule>>> ReadAsync(
-        DeploymentSession deployment, IEnumerable<INode> nodes, CancellationToken cancellation)
-    {
-        if (!UnitName.IsPart(deployment.Topology.Name))
-        {
-            throw DeploymentNameUnfit(deployment.Topology);
-        }
-
-        return nodes.ForEachAsync(ReadNodeAsync, NodeFanOut.DefaultThrottleLimit, cancellation);
-
-        async Task<IReadOnlyList<HostSchedule>> ReadNodeAsync(INode node, CancellationToken stop)
-        {
-            var schedules = new List<HostSchedule>();
-            foreach (var host in ScheduledHost.On(deployment, node))
-            {
-                schedules.Add(await ReadAsync(deployment, host, stop).ConfigureAwait(false));
-            }
-
-            return schedules;
-        }
-    }
-
-    /// <summary>The jobs of all nodes and of this machine, and the failures of those that could not be read.</summary>
-    /// <exception cref="DrException"><c>DeploymentNameUnfit</c>.</exception>
-    internal static async Task<(IReadOnlyList<DrSchedule> Jobs, IReadOnlyList<DrException> Failures)> ReadAllAsync(
-        DeploymentSession deployment, CancellationToken cancellation)
-    {
-        var nodes = deployment.Nodes.All.Union([deployment.Nodes.Here]);
-        var (jobs, failures) = (new List<DrSchedule>(), new List<DrException>());
-        await foreach (var outcome in ReadAsync(deployment, nodes, cancellation).ConfigureAwait(false))
-        {
-            jobs.AddRange(outcome.Value?.SelectMany(schedule => schedule.Jobs) ?? []);
-            failures.AddRange(outcome.Failure is { } failure ? [failure] : []);
-        }
-
-        return (jobs, failures);
-    }
-
-    /// <summary>Refuses a deployment whose jobs on this machine would replace those of another one.</summary>
-    /// <exception cref="DrException"><c>DeploymentNameInUse</c>, <c>DeploymentNameUnfit</c>.</exception>
-    internal static async Task RequireNameUnusedAsync(DeploymentSession deployment, CancellationToken cancellation)
-    {
-        await foreach (var here in ReadAsync(deployment, [deployment.Nodes.Here], cancellation).ConfigureAwait(false))
-        {
-            if (here.Value?.FirstOrDefault(one => one is { IsRight: false, Conflict: not null }) is { } schedule)
-            {
-                throw schedule.Conflict!.DeploymentNameInUse();
-            }
-        }
-    }
-
-    /// <summary>Refuses nodes that can have no job.</summary>
-    /// <exception cref="DrException"><c>NodeWithoutJobs</c>.</exception>
-    public static void RequireJobs(DeploymentSession deployment, IEnumerable<INode> nodes)
-    {
-        bool HasJobs(INode node) => ScheduledHost.On(deployment, node).Any();
-
-        // This machine may be a node of the topology under the same name, reached over the network.
-        var idle = nodes.GroupBy(node => node.Name).FirstOrDefault(host => !host.Any(HasJobs));
-        if (idle is not null)
-        {
-            var others = deployment.Nodes.All.Union([deployment.Nodes.Here]).Where(HasJobs);
-            throw NodeWithoutJobs(deployment, idle.First(), others);
-        }
-    }
 
     /// <summary>The same schedule, to be installed for the user of this session.</summary>
     /// <param name="isChosen">Whether to install a job. The others stay as they are.</param>
@@ -162,7 +88,7 @@ public sealed class HostSchedule
             await _timers.RequireValidAsync(Node, time, cancellation).ConfigureAwait(false);
         }
 
-        var wanted = FilesOf(_deployment, _host, _timers, ModuleRun.OfThisSession(_deployment.Topology));
+        var wanted = ReadSchedules.FilesOf(_deployment, _host, _timers, ModuleRun.OfThisSession(_deployment.Topology));
         return With(wanted.Zip(_files, (file, old) => _timers.Compared(file, old.Found)), isChosen);
     }
 
@@ -198,7 +124,7 @@ public sealed class HostSchedule
             await ApplyOnNodeAsync(permit, cancellation).ConfigureAwait(false);
         }
 
-        var now = await ReadAsync(_deployment, _host, cancellation).ConfigureAwait(false);
+        var now = await ReadSchedules.OfHostAsync(_deployment, _host, cancellation).ConfigureAwait(false);
         return [.. now.Jobs.Where(job => Jobs.Any(own => own.Job == job.Job))];
     }
 
@@ -220,7 +146,7 @@ public sealed class HostSchedule
                 .ConfigureAwait(false);
         }
 
-        var now = await ReadAsync(_deployment, _host, cancellation).ConfigureAwait(false);
+        var now = await ReadSchedules.OfHostAsync(_deployment, _host, cancellation).ConfigureAwait(false);
         return now.Jobs.FirstOrDefault(one => one.Job == job)
             ?? throw ScheduledJobErrors.ScheduledJobMissing(Node.Name, [job]);
     }
@@ -244,87 +170,6 @@ public sealed class HostSchedule
         await WriteAsync(node, cancellation).ConfigureAwait(false);
         await _timers.StartAsync(node, [.. touched.Select(job => job.Job).Where(IsWanted)], cancellation)
             .ConfigureAwait(false);
-    }
-
-    private static async Task<HostSchedule> ReadAsync(
-        DeploymentSession deployment, ScheduledHost host, CancellationToken cancellation)
-    {
-        var node = host.Node;
-        var timers = await JobTimers.OnAsync(host, deployment.Topology.Name, cancellation).ConfigureAwait(false);
-        var files = new List<HostFile>();
-        foreach (var file in FilesOf(deployment, host, timers, ModuleRun.OfThisSession(deployment.Topology)))
-        {
-            var text = await timers.ReadFileAsync(node, file, cancellation).ConfigureAwait(false);
-            files.Add(timers.Compared(file, text));
-        }
-
-        var installed = files.Select(file => ModuleRun.Read(file.Found)).FirstOrDefault(run => run is not null);
-        var conflict = installed is null ? null : NameConflict.Find(deployment.Topology, installed);
-        if (conflict is not null)
-        {
-            files = files.ConvertAll(file => file with { Found = null });
-        }
-        else if (installed is not null)
-        {
-            var asInstalled = FilesOf(deployment, host, timers, installed);
-            files = [.. asInstalled.Zip(files, (file, old) => timers.Compared(file, old.Found))];
-        }
-
-        var found = host.Jobs.Where(time => files.Exists(file => file.Job == time.Job && file.Found is not null));
-        var states = await timers.ReadAsync(node, [.. found], cancellation).ConfigureAwait(false);
-        var runs = await timers.ReadRunsAsync(node, host.Jobs, cancellation).ConfigureAwait(false);
-        var jobs = host.Jobs.Zip(runs, (time, run) => Describe(time, conflict is null ? run : null));
-        return new HostSchedule(deployment, host, files, timers, [.. jobs.OfType<DrSchedule>()])
-        {
-            Conflict = conflict,
-        };
-
-        DrSchedule? Describe(JobTime time, JobRun? run)
-        {
-            var own = files.Where(file => file.Job is null || file.Job == time.Job).ToList();
-            var state = states.GetValueOrDefault(time.Job);
-            if (time.Time is null && state is null)
-            {
-                return null;
-            }
-
-            run = state?.Correct(run) ?? run;
-            return new DrSchedule
-            {
-                Node = node.Name,
-                Job = time.Job,
-                Schedule = time.Time,
-                State = StateOf(own, state),
-                Unit = timers.Unit(time.Job),
-                LastRun = run?.Started,
-                LastResult = run?.Result,
-                ExitCode = run?.ExitCode,
-                Message = run?.Message,
-                NextRun = state?.NextRun,
-            };
-        }
-    }
-
-    private static DrScheduleState StateOf(List<HostFile> files, TimerState? timer) => timer switch
-    {
-        null => DrScheduleState.Missing,
-        _ when !files.TrueForAll(file => file.IsRight || file.IsUneditedProgram) => DrScheduleState.Changed,
-        { IsActive: false } => DrScheduleState.Stopped,
-        _ when !files.TrueForAll(file => file.IsRight) => DrScheduleState.Outdated,
-        _ => DrScheduleState.Installed,
-    };
-
-    private static List<HostFile> FilesOf(
-        DeploymentSession deployment, ScheduledHost host, JobTimers timers, ModuleRun run)
-    {
-        var programs = new JobPrograms(deployment);
-        var isWanted = host.Jobs.Any(job => job.Time is not null);
-        return
-        [
-            .. timers.Programs(programs, host, run)
-                .Select(file => file with { Text = isWanted ? HostFile.WithChecksum(file.Text!) : null }),
-            .. host.Jobs.SelectMany(time => timers.Of(time, programs.PathOn(host), run)),
-        ];
     }
 
     private HostSchedule With(IEnumerable<HostFile> files, Func<DrScheduledJob, bool> isChosen) => new(
@@ -351,23 +196,4 @@ public sealed class HostSchedule
             await NodeFiles.WriteAsync(node, file.Path, content, file.Attributes, cancellation).ConfigureAwait(false);
         }
     }
-
-    /// <error>The node has no scheduled jobs.</error>
-    private static DrException NodeWithoutJobs(
-        DeploymentSession deployment, INode idle, IEnumerable<INode> others) => DrException.Of(
-        DrErrorKind.InvalidInput,
-        idle.Name,
-        "Looking for scheduled jobs",
-        "this node has none",
-        $"Nothing was changed. These hosts have jobs: {string.Join(", ", others.Select(node => node.Name))}. Jobs that "
-            + $"need the module run on the machine where you install them, currently {deployment.Nodes.Here.Name}.");
-
-    /// <error>The deployment's name cannot be part of a systemd unit's name.</error>
-    private static DrException DeploymentNameUnfit(DrTopology topology) => DrException.Of(
-        DrErrorKind.InvalidInput,
-        null,
-        $"Naming the units of the deployment '{topology.Name}'",
-        "the name cannot be a part of a unit's name",
-        $"In {topology.Path}, use a name of letters, digits, '.', '_' and '-' that begins with a letter or digit, and "
-            + "has at most 100 characters.");
 }

@@ -33,7 +33,7 @@ public sealed class GetDrScheduleCommand : ObservedNodesCmdlet
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        await foreach (var outcome in HostSchedule.ReadAsync(Deployment, ChosenHosts(), cancellation))
+        await foreach (var outcome in ReadSchedules.OfNodesAsync(Deployment, ChosenHosts(), cancellation))
         {
             if (outcome.Failure is { } failure)
             {

@@ -55,10 +55,10 @@ public abstract class ScheduleCmdlet : NodesCmdlet
     protected sealed override async Task EndAsync(CancellationToken cancellation)
     {
         var hosts = ChosenHosts();
-        HostSchedule.RequireJobs(
+        ReadSchedules.RequireJobs(
             Deployment, hosts.Where(host => Names.Literals.Contains(host.Name, StringComparer.OrdinalIgnoreCase)));
         List<(HostSchedule? Schedule, DrException? Failure)> prepared = [];
-        await foreach (var outcome in HostSchedule.ReadAsync(Deployment, hosts, cancellation))
+        await foreach (var outcome in ReadSchedules.OfNodesAsync(Deployment, hosts, cancellation))
         {
             if (outcome.Failure is not null)
             {

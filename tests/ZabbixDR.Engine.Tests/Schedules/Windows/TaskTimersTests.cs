@@ -211,13 +211,13 @@ public sealed class TaskTimersTests : IAsyncLifetime
         {
             var found = await ReadAsync();
             var wanted = await found.ToInstallAsync(_ => true, default);
-            var refusal = await Record.ExceptionAsync(() => HostSchedule.RequireNameUnusedAsync(other, default));
+            var all = await ReadSchedules.OfAllAsync(other, default);
 
             var state = isForeign ? DrScheduleState.Missing : DrScheduleState.Installed;
             Assert.Equal([state, state], found.Jobs.Select(job => job.State));
             Assert.Equal(isForeign, found.ToRemove(_ => true).IsRight);
             Assert.Equal(isForeign, wanted.Displaced.Any(warning => warning.Contains(_file)));
-            Assert.Equal(isForeign ? "DeploymentNameInUse" : null, (refusal as DrException)?.Id);
+            Assert.Equal(isForeign ? "DeploymentNameInUse" : null, all.Conflict?.DeploymentNameInUse().Id);
         }
         finally
         {
@@ -237,7 +237,7 @@ public sealed class TaskTimersTests : IAsyncLifetime
 
     private async Task<HostSchedule> ReadHereAsync()
     {
-        var outcome = await HostSchedule.ReadAsync(_deployment, [_deployment.Nodes.Here], default).SingleAsync();
+        var outcome = await ReadSchedules.OfNodesAsync(_deployment, [_deployment.Nodes.Here], default).SingleAsync();
         return (outcome.Value ?? throw outcome.Failure!).Single();
     }
 
