@@ -67,7 +67,7 @@ internal sealed class ServerArchiving(
             $"Turn WAL archiving on: server {Scope}, stanza {target.Stanza}",
             .. ShownChanges.Select(change => $"  ALTER SYSTEM: {change}"),
             "  reload PostgreSQL's configuration",
-            Restarts ? "  restart PostgreSQL: Zabbix cannot write for a few seconds, and then reconnects" : null,
+            Restarts ? "  restart PostgreSQL: Zabbix cannot write until it is back, and then reconnects" : null,
             NeedsRestart && !Restarts ? "  no restart: a setting that needs one stays pending (-Restart)" : null,
             NeedsRestart && !Restarts ? null : "  switch a WAL segment and wait for it in every repository",
         ];
