@@ -29,9 +29,6 @@ internal sealed class InitializationSteps(
     public static IReadOnlyList<string> CheckIds { get; } =
         [.. s_backup, .. s_snapshot.Union(s_archive), .. s_drill, .. s_schedule];
 
-    /// <summary>The repositories that have no stanza yet.</summary>
-    public IReadOnlyList<RepositorySettings> Empty { get; init; } = [];
-
     public static InitializationStep Mount(IEnumerable<MountRepository> mounts) => new(
         "Mount the repository, also at each boot",
         new("Mount-PgBackRestRepository"),
@@ -51,7 +48,7 @@ internal sealed class InitializationSteps(
         yield return (Configure(files), isNew);
         yield return (new("Create the stanza", new CmdletCall("Initialize-PgBackRestStanza").With("SkipCheck")), isNew);
         yield return (Archive(archiving, switchover), isNew || !archiving.IsDone);
-        foreach (var repository in topology.PgBackRest!.Repositories)
+        foreach (var repository in before.PgBackRest!.Repositories)
         {
             yield return (BackUp(repository), needsBackup);
         }
@@ -96,13 +93,13 @@ internal sealed class InitializationSteps(
         new("Invoke-PgRestoreDrill"),
         ["This restores a temporary copy of the whole database on a node, and needs the disk space for it."]);
 
-    private InitializationStep BackUp(RepositorySettings repository)
+    // A repository that is not mounted yet may have backups. The user's own retention would then remove some.
+    private static InitializationStep BackUp(RepositorySettings repository)
     {
         var call = new CmdletCall("Invoke-PgBackRestBackup").With("Type", "Full").With("Repository", repository.Number);
-        var limit = Retention.Of(repository).FullText;
-        string[] expiry = limit is null || Empty.Any(one => one.Number == repository.Number)
-            ? []
-            : [$"Afterwards, the older backups there expire by the retention: {limit}."];
+        string[] expiry = Retention.Of(repository).FullText is { } limit
+            ? [$"Afterwards, any older backups there expire by the retention: {limit}."]
+            : [];
         return new($"Take a full backup into repository {repository.Number}", call, expiry);
     }
 

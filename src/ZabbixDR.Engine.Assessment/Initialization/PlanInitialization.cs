@@ -62,10 +62,7 @@ public static class PlanInitialization
             throw conflict.DeploymentNameInUse();
         }
 
-        var steps = new InitializationSteps(location.Topology, changes, checks, schedule)
-        {
-            Empty = empty,
-        };
+        var steps = new InitializationSteps(location.Topology, changes, checks, schedule);
         var all = steps.List(files, archiving, switchover).ToList();
         return new InitializationPlan(location, changes)
         {
@@ -79,6 +76,19 @@ public static class PlanInitialization
             },
             Skipped = [.. all.Where(one => !one.IsNeeded).Select(one => one.Step.Title)],
         };
+    }
+
+    /// <summary>Plans again after the repository was mounted. A refusal says that this step stays done.</summary>
+    /// <inheritdoc cref="RunAsync" path="/param"/>
+    public static async Task<InitializationPlan> AfterMountAsync(
+        DeploymentSession connected, GivenRepository? repository, bool switchover, CancellationToken cancellation)
+    {
+        const string Mounted =
+            "The repository is now mounted, and the topology file names it. Nothing else was changed.";
+        var (plan, refusal) = await DrException.TryAsync(
+            () => RunAsync(connected, repository, switchover, cancellation)).ConfigureAwait(false);
+        return plan ?? throw refusal!.WithOnly(
+            refusal.Remedy.Replace("Nothing was changed.", Mounted, StringComparison.Ordinal));
     }
 
     // A repository that is not mounted yet counts as empty, so that the plan names each change that may follow.

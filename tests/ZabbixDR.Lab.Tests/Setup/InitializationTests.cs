@@ -1,10 +1,12 @@
+using System.Text.RegularExpressions;
+
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>Initialize-DrDeployment on a cluster. The chain of a single server begins with it too.</summary>
 [Collection(LabTestGroup.Name)]
 [Trait("Category", "Campaign")]
 [Trait(TestRun.GenerationTrait, "plain")]
-[Trait(TestMethod.MinutesTrait, "7")]
+[Trait(TestMethod.MinutesTrait, "9")]
 public sealed class InitializationTests(LabFixture fixture) : RecoveryChain(fixture)
 {
     private const string Repository = "/mnt/backup/first";
@@ -60,5 +62,37 @@ public sealed class InitializationTests(LabFixture fixture) : RecoveryChain(fixt
 
         async Task<string> ReadSettingsAsync() => (await Lab.ExecCheckedAsync(
             Lab.Plan.FirstServer.Name, "sh", "-c", "find /etc/pgbackrest* -type f -exec sha256sum {} +")).Output;
+    }
+
+    [Fact]
+    public async Task A_repository_that_is_not_mounted_yet_keeps_its_backups_and_its_passphrase()
+    {
+        var type = await Lab.ExecCheckedAsync(Lab.Plan.FirstServer.Name, "findmnt", "-no", "FSTYPE", "/mnt/backup");
+        var storage = "@{ type = 'posix'; path = '/backup/pgbackrest'; mount = '/backup'; site = 'external'; "
+            + $"device = '/mnt/backup'; fileSystem = '{type.Output.Trim()}'; mountOptions = 'bind' }}";
+        Run($"Connect-DrDeployment {Lab.TopologyFile}");
+        Run(Failsafe);
+        var set = Assert.Single(Run("Invoke-PgBackRestBackup Full").As<PgBackRestBackup>());
+        Run("Set-PatroniConfiguration -Parameter @{ archive_command = 'true' }");
+        foreach (var host in Lab.Plan.WithRole(LabPlan.PostgresRole))
+        {
+            await Lab.ExecCheckedAsync(host.Name, "sh", "-ec", "rm -r /etc/pgbackrest*");
+        }
+
+        Discover();
+        ChangeTopology(text => text.Replace("\npgbackrest:\n", "\npgbackrest:\n  retention: { full: 3 }\n"));
+        var plan = Preview($"Initialize-DrDeployment {storage}");
+
+        var refusal = Refuse($"Initialize-DrDeployment {storage}", "RepositoryEncryptionDiffers");
+
+        Assert.Multiple(
+            () => Assert.Contains("older backups there expire by the retention: 3 full backups", plan),
+            () => Assert.Contains("is now mounted", refusal),
+            () => Assert.DoesNotContain("Nothing was changed", refusal));
+        var passphrase = Regex.Match(refusal, @"Write the passphrase into (\S+),").Groups[1].Value;
+        Directory.CreateDirectory(Path.GetDirectoryName(passphrase)!);
+        File.Copy(Path.Combine(Lab.OperatorFolder, "pgbackrest-cipher-pass"), passphrase);
+        await ProtectAsync(storage);
+        Assert.Contains(set.Label, Run("Get-PgBackRestBackup").As<PgBackRestBackup>().Select(one => one.Label));
     }
 }

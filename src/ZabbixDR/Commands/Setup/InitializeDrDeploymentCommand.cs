@@ -77,7 +77,7 @@ public sealed class InitializeDrDeploymentCommand : DeploymentCmdlet
                 plan.SaveLocation(permit);
                 await ReconnectAsync();
                 Run(mount, plan.Steps.Count + 1, cancellation);
-                plan = await PlanInitialization.RunAsync(Deployment, given, Switchover, cancellation);
+                plan = await PlanInitialization.AfterMountAsync(Deployment, given, Switchover, cancellation);
             }
 
             plan.Save(permit);
