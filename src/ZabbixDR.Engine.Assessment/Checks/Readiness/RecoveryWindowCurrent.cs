@@ -62,8 +62,8 @@ internal sealed class RecoveryWindowCurrent : Check<RecoveryWindows>
             return Verdict.Pass(null, Expected, $"repository {repository}: since {current.From:u}{before}");
         }
 
-        // The newest window shows where the WAL ends, and why.
-        var last = windows.MaxBy(window => window.ToLsn);
+        // The newest window shows where the WAL ends, and why. An abandoned timeline can reach further.
+        var last = windows.MaxBy(window => (window.Branch == PgTimelineBranch.Current, window.ToLsn));
         var finding = last switch
         {
             null when hasPastRetention => "only backups past the retention can be restored, each only to the time "

@@ -10,12 +10,15 @@ namespace ZabbixDR.Engine.PgBackRest.Wal;
 internal sealed record RecoverySpan(
     TimelinePath Way, IReadOnlyList<PgBackRestBackup> Backups, WalSegment Last, WalSegment? Hole)
 {
+    /// <summary>The first segment that a set within the retention needs; null if there is no such set.</summary>
+    public WalSegment? RetainedFrom { get; init; }
+
     /// <summary>
-    /// Whether the retention has passed all sets, so that the WAL after them is meant to be gone. That does not hold
-    /// for a later timeline: a recovery from such a set has begun it.
+    /// Whether the retention has passed all sets, so that the WAL after them is meant to be gone. A recovery from such
+    /// a set begins a later timeline, whose WAL stays until the retention has passed it too.
     /// </summary>
-    public bool IsPastRetention =>
-        Backups.All(backup => backup.IsPastRetention) && Last.Timeline == Backups[^1].Timeline;
+    public bool IsPastRetention => Backups.All(backup => backup.IsPastRetention)
+        && (Last.Timeline == Backups[^1].Timeline || (RetainedFrom is { } first && Hole?.CompareTo(first) < 0));
 
     /// <summary>
     /// The first time at which a set had certainly ended. pgBackRest records whole seconds, rounded down (backupTime in

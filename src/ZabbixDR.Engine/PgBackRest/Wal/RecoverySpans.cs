@@ -9,6 +9,7 @@ internal sealed class RecoverySpans
     private readonly WalArchive _archive;
     private readonly List<PgBackRestBackup> _backups;
     private readonly Dictionary<int, long> _newest;
+    private readonly WalSegment? _retainedFrom;
 
     /// <param name="archive">The archive, with its <see cref="WalArchive.Ways"/>.</param>
     /// <param name="backups">The repository's backup sets. Those of other databases are ignored.</param>
@@ -21,6 +22,8 @@ internal sealed class RecoverySpans
             && archive.NeededBy(backup) is not null)];
         _newest = archive.Segments.Keys.GroupBy(segment => segment.Timeline)
             .ToDictionary(timeline => timeline.Key, timeline => timeline.Max(segment => segment.Number));
+        _retainedFrom = _backups.Where(backup => !backup.IsPastRetention)
+            .Min(backup => archive.NeededBy(backup)?.First);
     }
 
     /// <summary>
@@ -103,14 +106,21 @@ internal sealed class RecoverySpans
                 yield return span;
             }
 
-            var last = stop;
+            var (first, last) = (way.At(stop, _archive.SegmentSize), stop);
             while (present(way.At(last + 1, _archive.SegmentSize)))
             {
                 last++;
             }
 
-            var end = way.At(last, _archive.SegmentSize);
-            span = new RecoverySpan(way, new List<PgBackRestBackup> { backup }, end, HoleAfter(way, last, newest));
+            // A timeline can begin in the segment in which a set ends. The parent's copy makes the set consistent, but
+            // has other records after the fork. So the later segments count only with the new timeline's copy.
+            var (end, hole) = last > stop && !present(first)
+                ? (first, first)
+                : (way.At(last, _archive.SegmentSize), HoleAfter(way, last, newest));
+            span = new RecoverySpan(way, new List<PgBackRestBackup> { backup }, end, hole)
+            {
+                RetainedFrom = _retainedFrom,
+            };
         }
 
         if (span is not null)

@@ -239,7 +239,7 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
             || window.UpperEdgeLsn < search.Target.AsLsn).MaxBy(window => window.ToLsn);
         if (elsewhere.Count == 0 && before?.Hole is not null && search.StopsAtGap)
         {
-            return BeforeGap(before);
+            return OnlyEndOfSet(before) ?? BeforeGap(before);
         }
 
         var remedy = before switch
@@ -330,7 +330,18 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
             return Reached(window, $"{newest}, and no WAL after it is missing", archiving is not null);
         }
 
-        return search.StopsAtGap ? BeforeGap(window) : EndsAtHole(window);
+        return OnlyEndOfSet(window) ?? (search.StopsAtGap ? BeforeGap(window) : EndsAtHole(window));
+    }
+
+    // The set ends in the missing segment. A recovery up to the gap would replay the parent timeline's copy past the
+    // fork. Its WAL would then contradict its history, and pg_rewind would damage the standbys.
+    private RecoveryVerdict? OnlyEndOfSet(PgRecoveryWindow window)
+    {
+        var set = SetsOf(window).Last();
+        return window.Hole != window.LastSegment ? null : Refused(
+            $"{windows.Read.DescribeGap(window.Hole)} in repository {window.Repository}: {set.Label} restores only to "
+                + $"its own end, {Text(set.StoppedAt)}",
+            $"To recover to that end and lose the rest, replace the target with: -Immediate -BackupSet {set.Label}.");
     }
 
     // With a target, the recovery can run beside the service. A rebuild has no service.

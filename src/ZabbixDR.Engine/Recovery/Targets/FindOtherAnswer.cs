@@ -21,7 +21,7 @@ internal sealed class FindOtherAnswer(
     /// <returns>The refusal that names both timelines; null if the target is unambiguous.</returns>
     public async Task<RecoveryVerdict?> RunAsync(RecoveryTarget target, RecoveryPath chosen)
     {
-        var own = windows.LastSpanOf(chosen);
+        var own = windows.SpanOf(chosen);
         if (own is not null && target.AsTime is { } time)
         {
             return await AtAsync(time, own).ConfigureAwait(false);
@@ -58,7 +58,7 @@ internal sealed class FindOtherAnswer(
                 // Patroni promotes the server after a recovery, which forks again. Forks without a commit between them
                 // are one event.
                 var first = forks.Where(one => one.At > leftAt && one.At <= fork.At)
-                    .OrderByDescending(one => one.IsUndoing).First();
+                    .OrderByDescending(one => one.IsUndoing).FirstOrDefault(fork);
                 var isAmbiguous = others.Count > 0 || (first.IsUndoing && began is not null);
                 return isAmbiguous ? TwoAnswers(TargetTime.Text(time), own, first, left, others) : null;
             }

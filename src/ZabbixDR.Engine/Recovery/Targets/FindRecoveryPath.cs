@@ -63,10 +63,7 @@ internal static class FindRecoveryPath
                 .ConfigureAwait(false);
             var path = await RecoveryJudge.RequireAsync(deployment, search, read, isArchiving, cancellation)
                 .ConfigureAwait(false);
-            var span = read.SpansOf(path.Set)
-                .Where(one => one.Window.Timeline == path.Timeline)
-                .FirstOrDefault(one => one.Window.Sets.Contains(path.Set.Label));
-            var unreadable = search.StopsAtGap && span is not null
+            var unreadable = search.StopsAtGap && read.SpanOf(path) is { } span
                 ? await new VerifySegments(deployment, listing.Node!, path.Set.Repository)
                     .FindFirstAsync(span.Archive, VerifySegments.Of(span, path, search.Target), cancellation)
                     .ConfigureAwait(false)

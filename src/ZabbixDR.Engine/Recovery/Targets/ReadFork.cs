@@ -23,15 +23,17 @@ internal sealed class ReadFork(Func<SegmentToSearch, Task<IReadOnlyList<WalCommi
         var size = span.Archive.SegmentSize;
         var at = fork.At.Position / size;
         var began = await FirstAsync(span, at, fork.At).ConfigureAwait(false);
-        var (left, leftAt) = (DateTimeOffset.MinValue, fork.At);
-        for (var number = at; number > at - MostSegmentsRead; number--)
+        var (left, leftAt) = (span.Span.Backups.Last(IsBefore).StoppedAt, fork.At);
+
+        // The fork may be in a WAL gap, or in WAL that is not archived yet. The window's last commit is before it then.
+        var last = Math.Min(at, span.Span.Last.Number);
+        for (var number = last; number > last - MostSegmentsRead; number--)
         {
             var segment = span.Span.Way.At(number, size);
             if (!span.Archive.Segments.TryGetValue(segment, out var file))
             {
                 // The WAL before a kept set has expired, and the first segment after its restore may be months younger.
-                var kept = span.Span.Backups.LastOrDefault(
-                    set => set.IsPastRetention && PgLsn.Parse(set.LsnStop!) <= fork.At);
+                var kept = span.Span.Backups.LastOrDefault(set => set.IsPastRetention && IsBefore(set));
                 return (kept?.StoppedAt ?? left, leftAt, began);
             }
 
@@ -46,11 +48,13 @@ internal sealed class ReadFork(Func<SegmentToSearch, Task<IReadOnlyList<WalCommi
         }
 
         return (left, leftAt, began);
+
+        bool IsBefore(PgBackRestBackup set) => PgLsn.Parse(set.LsnStop!) <= fork.At;
     }
 
     private async Task<DateTimeOffset?> FirstAsync(WindowSpan span, long from, PgLsn at)
     {
-        for (var number = from; number <= span.Span.Last.Number; number++)
+        for (var number = from; number <= span.Span.Last.Number && IsArchived(number); number++)
         {
             var ends = await commits(span.Segment(number)).ConfigureAwait(false);
             if (ends.FirstOrDefault(commit => commit.Lsn >= at) is { } first)
@@ -60,5 +64,8 @@ internal sealed class ReadFork(Func<SegmentToSearch, Task<IReadOnlyList<WalCommi
         }
 
         return null;
+
+        bool IsArchived(long number) =>
+            span.Archive.Segments.ContainsKey(span.Span.Way.At(number, span.Archive.SegmentSize));
     }
 }

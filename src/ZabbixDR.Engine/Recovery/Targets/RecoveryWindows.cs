@@ -32,6 +32,10 @@ public sealed record RecoveryWindows(
     internal IEnumerable<WindowSpan> SpansOf(PgBackRestBackup set) =>
         Spans.Where(span => span.Window.Repository == set.Repository && span.Archive.DatabaseId == set.DatabaseId);
 
+    /// <summary>The window that has the backup set of a path; null if none ends on its timeline.</summary>
+    internal WindowSpan? SpanOf(RecoveryPath path) => SpansOf(path.Set)
+        .FirstOrDefault(span => span.Window.Timeline == path.Timeline && span.Window.Sets.Contains(path.Set.Label));
+
     /// <summary>The window that reaches furthest along a path; null if none ends on its timeline.</summary>
     internal WindowSpan? LastSpanOf(RecoveryPath path) =>
         SpansOf(path.Set).Where(span => span.Window.Timeline == path.Timeline).MaxBy(span => span.Window.ToLsn);

@@ -22,7 +22,7 @@ internal sealed class VerifyPath(
             return verdict;
         }
 
-        var own = windows.LastSpanOf(chosen);
+        var own = windows.SpanOf(chosen);
         if (own is null || (chosen.Gap is not null && search.Target.Kind != RecoveryTargetKind.Latest))
         {
             return verdict;

@@ -60,6 +60,20 @@ public sealed class AfterRollbackTests
         Assert.False(read.Windows.Single(window => window.Timeline == 4).IsPastRetention);
     }
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(6)]
+    public async Task The_expiry_of_the_first_WAL_of_the_new_timeline_is_intended(long start)
+    {
+        var cluster = RolledBack(hasBackup: false).Set("after", 4, start, 35).ExpireBefore("after").Leads(4, 7);
+        var read = await cluster.ReadAsync();
+
+        var checks = new RepositoryJudge("zabbix", read.Read.Repositories[0], [], TimeSpan.Zero, At(60)).Judge();
+
+        Assert.Equal(CheckStatus.Pass, checks.Single(check => check.Id == "repository.wal").Status);
+        Assert.All(read.Windows, window => Assert.Equal(!window.Sets.Contains("after"), window.IsPastRetention));
+    }
+
     private static ArchivedCluster RolledBack(bool hasBackup = true)
     {
         var cluster = new ArchivedCluster().Write(1, segment: 1, minute: 1, count: 6).Set("kept", 1, 2, 2).Idle(1, 2)

@@ -219,8 +219,12 @@ internal sealed class ArchivedCluster
         return (await new FindRecoveryLoss(read, CommitsAsync, _transaction, At(now)).RunAsync(target, way)).Text;
     }
 
-    public Task<IReadOnlyList<WalCommit>> CommitsAsync(int repository, SegmentToSearch segment) =>
-        Task.FromResult<IReadOnlyList<WalCommit>>(_wal[WalSegment.Parse(segment.Name, Size)!.Value]);
+    public Task<IReadOnlyList<WalCommit>> CommitsAsync(int repository, SegmentToSearch segment)
+    {
+        var wanted = WalSegment.Parse(segment.Name, Size)!.Value;
+        Assert.DoesNotContain(wanted, repository == 2 ? LostInSecond!.AsEnumerable() : _lost);
+        return Task.FromResult<IReadOnlyList<WalCommit>>(_wal[wanted]);
+    }
 
     private RepositoryContent Content(int repository, IReadOnlyCollection<WalSegment> lost)
     {
