@@ -28,6 +28,10 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
     public IEnumerable<PgRecoveryWindow> Others => windows.Windows.Where(
         window => !IsOfEarlierDatabase(window) && _followed.All(followed => followed.Timeline != window.Timeline));
 
+    private string BackUpFirst => windows.Read.Cluster.Primary is null
+        ? ""
+        : "Take a full backup first, so that a recovery can start from it: Invoke-PgBackRestBackup Full. ";
+
     private string RemedyAfterUpgrade =>
         "Only that version of PostgreSQL can recover them, with pgbackrest restore on another host."
         + (windows.Windows.All(IsOfEarlierDatabase)
@@ -341,7 +345,8 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         return window.Hole != window.LastSegment ? null : Refused(
             $"{windows.Read.DescribeGap(window.Hole)} in repository {window.Repository}: {set.Label} restores only to "
                 + $"its own end, {Text(set.StoppedAt)}",
-            $"To recover to that end and lose the rest, replace the target with: -Immediate -BackupSet {set.Label}.");
+            $"{BackUpFirst}To recover to the end of that set and lose the rest, replace the target with: "
+                + $"-Immediate -BackupSet {set.Label}.");
     }
 
     // With a target, the recovery can run beside the service. A rebuild has no service.
@@ -358,9 +363,6 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
 
     private RecoveryVerdict EndsAtHole(PgRecoveryWindow window)
     {
-        var backUp = windows.Read.Cluster.Primary is null
-            ? ""
-            : "Take a full backup first, so that a recovery can start from it: Invoke-PgBackRestBackup Full. ";
         var sinceThen = windows.Read.Cluster.Primary is null
             ? ""
             : $" ({Ages.Text(Clock.Now - window.UpperEdge)} by now). The primary still has all of it";
@@ -371,7 +373,7 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
             $"{windows.Read.DescribeGap(window.Hole!)} in repository {window.Repository}: "
                 + "the recovery would end at this WAL gap and lose what was committed after "
                 + $"{Text(window.UpperEdge)}{sinceThen}",
-            search.GapRemedy ?? $"{backUp}{accept}Test-PgBackRestRepository shows details.");
+            search.GapRemedy ?? $"{BackUpFirst}{accept}Test-PgBackRestRepository shows details.");
     }
 
     private RecoveryVerdict Reached(PgRecoveryWindow window, string why, bool needsMoreWal) =>

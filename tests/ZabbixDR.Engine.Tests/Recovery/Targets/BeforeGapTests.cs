@@ -82,7 +82,7 @@ public sealed class BeforeGapTests
 
         Assert.Null(verdict.Path);
         Assert.Contains("000000020000000000000001", verdict.Reason, StringComparison.Ordinal);
-        Assert.Contains("-Immediate -BackupSet old", verdict.Remedy, StringComparison.Ordinal);
+        Assert.Matches("^Take a full backup first.* -Immediate -BackupSet old", verdict.Remedy);
     }
 
     [Fact]
