@@ -1,9 +1,9 @@
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>
-/// What an administrator does on the hosts for pg_upgrade under Patroni, on a lab with Debian's layout. After
-/// <see cref="UpgradePrimaryAsync"/>, the caller upgrades the stanza and calls <see cref="StartStandbysAsync"/>. Only a
-/// reset undoes it.
+/// What an administrator does on the hosts for pg_upgrade, on a lab with Debian's layout. Under Patroni, the caller
+/// upgrades the stanza after <see cref="UpgradePrimaryAsync"/>, and then calls <see cref="StartStandbysAsync"/>. A
+/// single server has <see cref="UpgradeSingleServerAsync"/>. Only a reset undoes either.
 /// </summary>
 internal sealed class MajorUpgrade(TwoSiteLab lab)
 {
@@ -20,9 +20,11 @@ internal sealed class MajorUpgrade(TwoSiteLab lab)
     /// <summary>For <see cref="LabFixture.TopologyWith"/>: a text of the topology, and what replaces it.</summary>
     public string[] TopologyChange =>
     [
-        $"  version: {lab.Plan.Generation.PostgresVersion}\n",
+        $"  version: {OldVersion}\n",
         $"  version: {Version}\n  binDirectory: {Paths.PostgresPrograms}\n",
     ];
+
+    private int OldVersion => lab.Plan.Generation.PostgresVersion;
 
     private IEnumerable<string> Servers => Running(LabPlan.PostgresRole);
 
@@ -56,6 +58,45 @@ internal sealed class MajorUpgrade(TwoSiteLab lab)
         await OnAsync(Running(LabPlan.ZabbixRole), "systemctl start zabbix-server");
         return primary;
     }
+
+    /// <summary>
+    /// Installs the new version in Debian's folder, upgrades with pg_upgradecluster, corrects pgBackRest's file, drops
+    /// the old instance and starts Zabbix. The old programs stay. The caller then changes the topology with
+    /// <see cref="OfSingleServer"/>, and upgrades the stanza.
+    /// </summary>
+    public async Task UpgradeSingleServerAsync()
+    {
+        var (old, paths) = (lab.HostPaths, HostPaths.OfDebian(Version));
+        var script = $"""
+            cd /
+            mkdir -p {paths.PostgresPrograms}
+            ln -s {Paths.PostgresPrograms}/* {paths.PostgresPrograms}
+
+            # Debian's psql runs the newest version's, and those of conda-forge look for the socket in /tmp.
+            for client in psql pg_isready; do
+                rm {paths.PostgresPrograms}/$client
+                printf '#!/bin/sh\n[ "$PGHOST" ] || export PGHOST=/var/run/postgresql\nexec %s "$@"\n' \
+                    {Paths.PostgresPrograms}/$client >{paths.PostgresPrograms}/$client
+                chmod 755 {paths.PostgresPrograms}/$client
+            done
+            systemctl stop {SingleServerSetup.UnitOf(lab.Plan.Generation)}
+            env -u PGPORT -u PGHOST pg_upgradecluster -m upgrade --force-packages --no-start {OldVersion} main
+            pg_dropcluster {OldVersion} main
+            sed -i --follow-symlinks 's,{old.PostgresData},{paths.PostgresData},' $(find /etc -name pgbackrest.conf)
+            systemctl daemon-reload
+            systemctl start postgresql@{Version}-main
+            """;
+        await InstallAsync();
+        await OnAsync(Running(LabPlan.ZabbixRole), "systemctl stop zabbix-server");
+        await OnAsync([await PreparePrimaryAsync()], script);
+        await OnAsync(Running(LabPlan.ZabbixRole), "systemctl start zabbix-server");
+    }
+
+    /// <summary>The text of a single server's topology with the new version, unit and folders.</summary>
+    public string OfSingleServer(string topology) => topology
+        .Replace($"  version: {OldVersion}\n", $"  version: {Version}\n")
+        .Replace($"postgresql@{OldVersion}-", $"postgresql@{Version}-")
+        .Replace($"/postgresql/{OldVersion}/", $"/postgresql/{Version}/");
 
     /// <summary>Lets Patroni build the standbys anew, and waits until they stream.</summary>
     public async Task StartStandbysAsync()
