@@ -25,7 +25,10 @@ internal sealed partial record CronTime
 
     /// <summary>Reads it.</summary>
     /// <exception cref="DrException"><c>ScheduleTimeNotForCron</c>.</exception>
-    public static CronTime Parse(string calendar)
+    public static CronTime Parse(string calendar) => TryParse(calendar) ?? throw ScheduleTimeNotForCron(calendar);
+
+    /// <summary>Reads it; null if it needs systemd. Such a time is an error only where the job is installed.</summary>
+    public static CronTime? TryParse(string calendar)
     {
         var match = Simple().Match(calendar);
         var days = match.Groups["days"] is { Success: true } named
@@ -37,7 +40,7 @@ internal sealed partial record CronTime
             : (int?)null;
         return minute < 60 && hour is null or < 24 && !days.Contains(-1)
             ? new CronTime([.. days.Distinct().Order()], hour, minute)
-            : throw ScheduleTimeNotForCron(calendar);
+            : null;
     }
 
     /// <summary>The last time that is not after a moment, and the next one.</summary>

@@ -17,7 +17,7 @@ internal sealed class CronTimers(string deployment) : JobTimers(deployment)
         string Text(string calendar) =>
             $"""
             {Origin}
-            {CronTime.Parse(calendar)} root {program} {JobPrograms.NameOf(job)} >/dev/null 2>&1
+            {CronTime.TryParse(calendar)} root {program} {JobPrograms.NameOf(job)} >/dev/null 2>&1
 
             """;
     }
@@ -40,9 +40,9 @@ internal sealed class CronTimers(string deployment) : JobTimers(deployment)
         foreach (var (job, calendar) in times)
         {
             var file = await NodeFiles.StatAsync(node, PathOf(job), cancellation, user: null).ConfigureAwait(false);
-            var (last, next) = calendar is null
+            var (last, next) = CronTime.TryParse(calendar ?? "") is not { } time
                 ? (DateTimeOffset.MinValue, (DateTimeOffset?)null)
-                : CronTime.Parse(calendar).Around(now - s_patience, TimeZoneInfo.Local);
+                : time.Around(now - s_patience, TimeZoneInfo.Local);
             states[job] = new TimerState(IsActive: true, next, run =>
                 last <= file?.Modified || run?.Started >= last ? run : Missed(last, run));
         }

@@ -44,7 +44,11 @@ internal sealed class JobPrograms(DeploymentSession deployment)
         var script = $"{PathOn(host)}.ps1";
         string[] command = [run.User, run.PowerShell, "-NoProfile", "-NonInteractive", "-File", script];
         var names = string.Join(" | ", host.Jobs.Select(time => NameOf(time.Job)));
-        var job = $"    {names}) as_user {ShellQuoting.Quote(command)} \"$job\" ;;";
+        var start = $"as_user {ShellQuoting.Quote(command)}";
+
+        // A deployment that stays unhealthy must still be reported soon.
+        var wait = ShellQuoting.Quote(["wait_at_boot", "a healthy deployment", "600", $"{start} is-healthy"]);
+        var job = $"    {names})\n        {wait}\n        {start} \"$job\"\n        ;;";
         yield return new HostFile(PathOn(host), Program("", job));
         yield return new HostFile(script, run.In(EmbeddedText.Read("scheduled-jobs.ps1")));
     }
@@ -81,7 +85,8 @@ internal sealed class JobPrograms(DeploymentSession deployment)
         // Repositories with a host first: these are not the primary's.
         var repositories = RepositoryHost.ReachedBy(deployment.Topology, node.Definition)
             .OrderBy(repository => repository.Host is null).ToList();
-        var lines = new List<string> { job == DrScheduledJob.Verify ? "no_recovery" : "hold_lock" };
+        var wait = ShellQuoting.Quote(["wait_at_boot", "PostgreSQL", "3600", CanBegin(node, repositories)]);
+        List<string> lines = [$"{wait} && take_turns", job == DrScheduledJob.Verify ? "no_recovery" : "hold_lock"];
 
         // No other node takes the backup of a single server. If it is down, the job must fail instead of standing back.
         var takesTurns = deployment.Layout.HasPatroni;
@@ -97,6 +102,17 @@ internal sealed class JobPrograms(DeploymentSession deployment)
 
         lines.Add("return \"$failed\"");
         return $"    {NameOf(job)})\n{string.Concat(lines.Select(line => $"        {line}\n"))}        ;;";
+    }
+
+    // Patroni starts each server as a standby, and promotes one later. So a standby counts only once it streams.
+    private string CanBegin(INode node, List<RepositorySettings> repositories)
+    {
+        const string HasRole = "SELECT NOT pg_is_in_recovery() "
+            + "OR EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')";
+        var server = repositories.TrueForAll(repository => repository.Host is null)
+            ? $"{AsUser(Psql.OnCluster(deployment.Topology.Postgres!, HasRole).ToChanging())} | grep -qx t"
+            : AsUser(deployment.PgBackRest.On(node).Check(TimeSpan.FromMinutes(1)));
+        return string.Join(" && ", [.. repositories.Where(one => one.Mount is not null).Select(Mounted), server]);
     }
 
     private string PrimaryOnly
@@ -125,14 +141,11 @@ internal sealed class JobPrograms(DeploymentSession deployment)
         var catalog = repository.Host is null ? AsUser(MissingFiles.ListCatalog(deployment.Topology.Postgres!)) : "";
         var backUp = ShellQuoting.Quote(
             ["back_up", AsUser(commands.Backup(request)), info, expire, dryRun, manifest, catalog, annotate]);
-        if (repository.Mount is null)
-        {
-            return backUp;
-        }
-
-        string[] mounted = ["mounted", RepositoryGuard.DirectoryOf(repository), FileSystemOf(repository)];
-        return $"{ShellQuoting.Quote(mounted)} && {backUp}";
+        return repository.Mount is null ? backUp : $"{Mounted(repository)} && {backUp}";
     }
+
+    private static string Mounted(RepositorySettings repository) =>
+        ShellQuoting.Quote(["mounted", RepositoryGuard.DirectoryOf(repository), FileSystemOf(repository)]);
 
     private string Verify(INode node, RepositorySettings repository) =>
         ShellQuoting.Quote(["verify", AsUser(deployment.PgBackRest.VerifyCommand(node, repository.Number))]);

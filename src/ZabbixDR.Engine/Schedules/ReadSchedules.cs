@@ -98,6 +98,8 @@ public static class ReadSchedules
         }
 
         var missing = installed is null ? null : JobFiles.Missing(installed);
+        var lacksHome = timers is SystemdTimers && installed?.User == "root"
+            && files[0].Found?.Contains("\nHOME=", StringComparison.Ordinal) is false;
         var found = host.Jobs.Where(time => files.Exists(file => file.Job == time.Job && file.Found is not null));
         var states = await timers.ReadAsync(node, [.. found], cancellation).ConfigureAwait(false);
         var runs = await timers.ReadRunsAsync(node, host.Jobs, cancellation).ConfigureAwait(false);
@@ -125,6 +127,7 @@ public static class ReadSchedules
                 Schedule = time.Time,
                 State = lacking.Count > 0 ? DrScheduleState.Broken : StateOf(own, state),
                 MissingFiles = lacking,
+                LacksHome = lacksHome && state is not null,
                 Unit = timers.Unit(time.Job),
                 LastRun = run?.Started,
                 LastResult = run?.Result,

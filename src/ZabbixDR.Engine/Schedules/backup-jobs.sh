@@ -9,6 +9,14 @@ primary_only() {
     [ "$answer" = f ] || not_now "this node is a replica"
 }
 
+# After a boot, several jobs can be due at once. A full backup would stand back for a differential one, and not be taken
+# for a week. So they run one after the other.
+take_turns() {
+    (umask 077 && : >>"$folder/catch-up")
+    exec 8<"$folder/catch-up"
+    flock 8
+}
+
 no_recovery() {
     [ ! -s "$folder/lock" ] || not_now "recovery run $(sed 's/.*"run":"\([^"]*\)".*/\1/' "$folder/lock") holds this node"
 }

@@ -8,6 +8,7 @@ try {
     Import-Module $run.Module
     $null = Connect-DrDeployment $run.Topology
     switch ($Job) {
+        is-healthy { if (-not (Get-DrScenario).IsHealthy) { exit 1 } }
         etcd-snapshot { Save-EtcdSnapshot }
         configuration { Backup-DrConfiguration }
         restore-drill {

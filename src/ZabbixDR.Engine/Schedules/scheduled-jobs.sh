@@ -5,7 +5,9 @@
 set -u
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 LC_ALL=C TZ=UTC
-export PATH LC_ALL TZ
+# systemd gives root no HOME. PowerShell would then load modules from a folder in /tmp, which any user can create.
+HOME=$(getent passwd root | cut -d : -f 6) USER=root LOGNAME=root
+export PATH LC_ALL TZ HOME USER LOGNAME
 job=$1
 folder=/var/lib/zabbixdr
 log=$folder/schedule/@deployment@-$job
@@ -13,6 +15,17 @@ log=$folder/schedule/@deployment@-$job
 not_now() {
     echo "$1"
     exit 75
+}
+
+# systemd catches up on a job at boot, while the services are still starting. Such a job waits for a condition, for at
+# most the given seconds. A job that was started by hand, or later, does not wait: the function then returns 1.
+wait_at_boot() {
+    up=$(awk 'NR == 1 { up = $1 } NR == 2 { print int(up - $22 / 100) }' /proc/uptime /proc/1/stat)
+    [ "$up" -lt 900 ] || return 1
+    [ "$(systemctl show --property=SubState --value "zabbixdr-${log##*/}.timer" 2>/dev/null)" = running ] || return 1
+    echo "The host has just booted. Waiting for $1."
+    limit=$(($(date +%s) + $2))
+    until (eval "$3") >/dev/null 2>&1 || [ "$(date +%s)" -ge "$limit" ]; do sleep 5; done
 }
 
 : @functions@

@@ -29,6 +29,12 @@ public sealed record DrSchedule
         init => field = value.Count == 0 ? [] : value;
     } = [];
 
+    /// <summary>
+    /// True if it runs as root without a home directory, as jobs of ZabbixDR 1.2.0 and earlier do. PowerShell then
+    /// looks for modules in /tmp first. Install-DrSchedule corrects that.
+    /// </summary>
+    public bool LacksHome { get; init; }
+
     /// <summary>The name of its systemd unit; without systemd, of its file in /etc/cron.d or its task.</summary>
     public required string Unit { get; init; }
 

@@ -299,6 +299,43 @@ public sealed class JobProgramTests : IDisposable
     }
 
     [Fact]
+    public async Task A_job_of_root_has_the_home_directory_of_root()
+    {
+        _programs.Add("pgbackrest", $"echo \"$HOME $USER\" >{InFolder("calls")}; exit 50");
+        await File.WriteAllTextAsync(InFolder("program"), await ProgramAsync(""));
+
+        _programs.Run(["env", "-u", "HOME", "-u", "USER", "sh", InFolder("program"), "full-backup"]);
+
+        var home = File.ReadLines("/etc/passwd").Select(line => line.Split(':')).First(user => user[0] == "root")[5];
+        Assert.Equal($"{home} root\n", Calls);
+    }
+
+    // The timer's state is "running" only if it has started the job.
+    [Theory]
+    [InlineData("running", 20, 0)]
+    [InlineData("running", 4000, 75)]
+    [InlineData("waiting", 20, 75)]
+    public async Task Only_a_job_that_its_timer_starts_just_after_a_boot_waits_for_PostgreSQL(
+        string timer, int uptime, int code)
+    {
+        _programs.Add("systemctl", $"case $* in show*) echo {timer} ;; esac");
+        _programs.Add("sleep", $"echo slept >>{InFolder("waits")}");
+        _programs.Add(
+            "psql",
+            $$"""
+            [ "$(grep -cs . {{InFolder("waits")}})" = 3 ] || { echo 'the database system is starting up'; exit 2; }
+            case $* in *pg_stat_wal_receiver*) echo t ;; *) echo f ;; esac
+            """);
+        var started = long.Parse(File.ReadAllText("/proc/1/stat").Split(") ")[1].Split(' ')[19], null) / 100;
+        File.WriteAllText(InFolder("uptime"), $"{started + uptime}.00 0.00\n");
+        var program = (await ProgramAsync("")).Replace("/proc/uptime", InFolder("uptime"), StringComparison.Ordinal);
+        await File.WriteAllTextAsync(InFolder("program"), program);
+
+        Assert.Equal(code, _programs.Run(["sh", InFolder("program"), "full-backup"]).Code);
+        Assert.Equal(code == 0, Calls.StartsWith("backup", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task With_a_repository_host_the_jobs_are_there_and_ask_for_no_primary()
     {
         var file = InFolder("whole.yaml");

@@ -12,6 +12,9 @@ internal sealed class BucketProtection : Check<(RepositorySettings Repository, F
     private const string Remedy = "Enable versioning and Object Lock, with a default retention that is longer than "
         + "the time between two full backups. Then take a full backup. Use a lifecycle rule to remove older versions.";
 
+    private const string NoBucket = "no repository has the type s3. Root on a host that writes to a repository can "
+        + "delete its backups, so protect them with snapshots on the storage";
+
     public override string Id => "repository.protection";
 
     public override string Title => "The backups in a bucket are protected against deletion";
@@ -20,7 +23,7 @@ internal sealed class BucketProtection : Check<(RepositorySettings Repository, F
         "Asks each bucket for its versioning and Object Lock, and for the retention of the newest usable full set.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology)
-        ?? (InS3(topology).Any() ? null : "no repository has the type s3");
+        ?? (InS3(topology).Any() ? null : NoBucket);
 
     public override StateParts Parts => StateParts.Backups | StateParts.ServerRoles;
 

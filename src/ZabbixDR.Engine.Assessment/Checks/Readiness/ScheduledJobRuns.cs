@@ -50,7 +50,7 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : Check<JobStates>
     internal static IReadOnlyList<DrCheck> Evaluate(
         IReadOnlyList<DrSchedule> jobs, DrException? unread, DateTimeOffset now, bool isInUse = true)
     {
-        var faults = jobs.Select(one => Fault(one, now, isInUse)).OfType<DrCheck>().ToList();
+        var faults = jobs.Select(one => WithHome(one, Fault(one, now, isInUse))).OfType<DrCheck>().ToList();
         var ended = jobs.Where(one => one.LastResult is not null).ToList();
 
         // On a replica there is nothing to do. But one host must have done it.
@@ -63,8 +63,9 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : Check<JobStates>
         {
             var reasons = string.Join("; ", ended.Select(one => $"{one.Node}: {one.Message}"));
             var finding = $"every host skipped the last run ({reasons})";
-            var remedy = "Correct the cause on the primary; schedule.cron names cron jobs that may hold the lock. "
-                + $"Once it is resolved, run Start-DrSchedule -Job {ended[0].Job}";
+            var remedy = "If a backup was running, wait for its end: it was started by hand, by another job, or by a "
+                + "cron job that schedule.cron names. Otherwise correct the cause on the primary. "
+                + $"Then run Start-DrSchedule -Job {ended[0].Job}";
             faults.Add(Verdict.Fail(null, Expected, "skipped", finding, remedy));
         }
 
@@ -87,6 +88,14 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : Check<JobStates>
             : $"{last.LastResult}, {Ages.Text(now - last.LastRun!.Value)} ago";
         return [Verdict.Pass(last?.Node, Expected, actual)];
     }
+
+    // A program of an earlier release is never in the state Installed, so such a job always has a finding.
+    private static DrCheck? WithHome(DrSchedule job, DrCheck? fault) => !job.LacksHome ? fault : fault! with
+    {
+        Finding = "the job runs as root without a home directory, so PowerShell looks for modules in /tmp first, where "
+            + $"any user can put one; {fault.Finding}",
+        Remediation = "Run Install-DrSchedule, and then Test-DrReadiness again.",
+    };
 
     private static DrCheck? Fault(DrSchedule job, DateTimeOffset now, bool isInUse)
     {

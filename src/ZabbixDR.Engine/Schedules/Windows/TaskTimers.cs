@@ -38,9 +38,9 @@ internal sealed class TaskTimers(string deployment, TaskService service) : JobTi
             + $"\"{LogOf(Unit(job))}\"";
         yield return new HostFile(Unit(job), calendar is null ? null : Xml(calendar), job);
 
-        string Xml(string calendar) => TaskXml.Of(
+        string Xml(string calendar) => CronTime.TryParse(calendar) is not { } start ? "" : TaskXml.Of(
             $"ZabbixDR {Deployment}: {name}. Install-DrSchedule registered this task, and replaces it.",
-            CronTime.Parse(calendar),
+            start,
             $@"{Environment.UserDomainName}\{run.User}",
             run.PowerShell,
             arguments);
@@ -53,7 +53,7 @@ internal sealed class TaskTimers(string deployment, TaskService service) : JobTi
         Task.FromResult(file.Job is null ? ReadHere(file.Path) : service.Find(file.Path)?.Xml);
 
     public override HostFile Compared(HostFile file, string? found) =>
-        file is { Job: not null, Text: { } wanted } && found is not null && TaskXml.DoSame(wanted, found)
+        file is { Job: not null, Text: [_, ..] wanted } && found is not null && TaskXml.DoSame(wanted, found)
             ? file with { Found = wanted }
             : file with { Found = found };
 

@@ -21,9 +21,10 @@ namespace ZabbixDR.Commands.Schedules;
 /// </list>
 /// <para>It first tests what each job needs in its own environment: secrets, the SSH login, directories, programs and
 /// repositories. A warning names what would fail, and the job is installed anyway.</para>
-/// <para>systemd starts the jobs, and catches up on a run that was due while the host was powered off. If the
-/// management host has no systemd, cron starts them, and missed runs are skipped. On Windows, they are tasks of the
-/// Task Scheduler.</para>
+/// <para>systemd starts the jobs, and catches up on a run that was due while the host was powered off. Just after
+/// a boot, a backup waits up to an hour for PostgreSQL, and a job of the module up to ten minutes for a healthy
+/// deployment. If the management host has no systemd, cron starts them, and missed runs are skipped. On Windows, they
+/// are tasks of the Task Scheduler.</para>
 /// <para>No backup starts while a recovery run holds the node. After a backup, old ones expire according to the
 /// retention. However, nothing expires if a damaged backup would become the oldest. A scheduled backup does
 /// not estimate the free space and does not look for a second primary, unlike Invoke-PgBackRestBackup.</para>

@@ -56,6 +56,20 @@ public sealed class ScheduleChecksTests
         Assert.StartsWith("Run Install-DrSchedule", check.Remediation, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(DrScheduleResult.Succeeded, CheckStatus.Warn)]
+    [InlineData(DrScheduleResult.Failed, CheckStatus.Fail)]
+    public void A_job_of_root_without_a_home_directory_is_named(DrScheduleResult result, CheckStatus status)
+    {
+        var job = s_done with { State = DrScheduleState.Outdated, LacksHome = true, LastResult = result };
+
+        var check = Assert.Single(ScheduledJobRuns.Evaluate([job], unread: null, s_now));
+
+        Assert.Equal(status, check.Status);
+        Assert.StartsWith("the job runs as root without a home directory", check.Finding, StringComparison.Ordinal);
+        Assert.StartsWith("Run Install-DrSchedule", check.Remediation, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_job_that_no_host_did_fails_unless_it_may_be_the_one_that_does_not_answer()
     {
