@@ -18,6 +18,7 @@ public static class ReadinessChecks
         (Layouts.Cluster, new FailoverPossible()),
         (Layouts.Both, new RebuildPossible()),
         (Layouts.Both, new RestoreProven()),
+        (Layouts.Both, new OlderProgramsPresent()),
         (Layouts.SingleServer, new UndoWithoutHistory()),
         (Layouts.Both, new LockFree()),
         (Layouts.Both, new BackupExists()),

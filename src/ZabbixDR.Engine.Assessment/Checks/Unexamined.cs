@@ -60,4 +60,8 @@ internal static class Unexamined
         from failure in state.Backups.Value?.Failures ?? [state.Backups.Unknown!]
         where state.Backups.Value is null || failure.Kind != DrErrorKind.NotFound
         select Verdict.Unknown(failure, expected);
+
+    /// <summary>The same for a check of kept backups, which only some deployments have.</summary>
+    public static IEnumerable<DrCheck> KeepingRepositories(DeploymentState state, string expected) =>
+        state.Topology.PgBackRest!.Repositories.Any(one => one.KeepsBackups) ? Repositories(state, expected) : [];
 }

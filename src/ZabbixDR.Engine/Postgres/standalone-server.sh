@@ -11,7 +11,7 @@ if id -Z >/dev/null 2>&1; then chcon -R --reference="${elsewhere:-$data}" -- "$f
 # The service's unit may allow a larger stack, and PostgreSQL refuses a max_stack_depth above the limit.
 ulimit -s "$(ulimit -H -s)"
 setting() {
-    "$bin/postgres" -C "$1" -D "$3" -c "data_directory=$3" -c "config_file=$2" -c recovery_target= \
+    "${4:-$bin}/postgres" -C "$1" -D "$3" -c "data_directory=$3" -c "config_file=$2" -c recovery_target= \
         -c recovery_target_lsn= -c recovery_target_name= -c recovery_target_time= -c recovery_target_xid= 2>/dev/null
 }
 # The file in use may be lost, and that of the backup may include others that this host lacks. The last resort has only
@@ -19,6 +19,25 @@ setting() {
 grep -hsiE '^[[:blank:]]*(shared_preload_libraries|dynamic_library_path)' \
     "$data/postgresql.base.conf.backup" "$data/postgresql.conf.backup" \
     "$data/postgresql.base.conf" "$data/postgresql.conf" >"$folder/libraries.conf" || :
+# After a major upgrade, the settings, the timelines and the limits in use are those of another database. But Debian's
+# backups have no settings. So TimescaleDB and the libraries in use are loaded too, as far as this version has them.
+version=$(cat -- "${elsewhere:-$data}/PG_VERSION" 2>/dev/null) || :
+if [ "$version" -ne "$(cat -- "$data/PG_VERSION")" ] 2>/dev/null; then
+    programs=$(sed 's,/postgres\( .*\)\?$,,' "$elsewhere/postmaster.opts") || programs=$bin
+    names=$(
+        setting shared_preload_libraries "$folder/libraries.conf" "$data" || :
+        setting shared_preload_libraries "$in_use" "$elsewhere" "$programs" || :
+    )
+    libraries=
+    for name in timescaledb $(printf '%s\n' "$names" | tr ',"' '  '); do
+        name=${name##*/}
+        for place in lib lib/postgresql lib64/pgsql; do
+            if [ -f "$bin/../$place/${name%.so}.so" ]; then libraries=${libraries:+$libraries,}$name; fi
+        done
+    done
+    set -- "$@" -c "shared_preload_libraries=$libraries"
+    elsewhere='' in_use=$data/postgresql.conf
+fi
 for file in "$in_use" "$data/postgresql.conf" "$folder/libraries.conf"; do
     if setting port "$file" "$data" >/dev/null; then break; fi
 done

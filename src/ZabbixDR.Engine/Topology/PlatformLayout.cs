@@ -10,6 +10,7 @@ public sealed record PlatformLayout
         PatroniConfigFile = "/etc/patroni/config.yml",
         PostgresDataDirectory = version => $"/var/lib/postgresql/{version}/main",
         PostgresBinDirectory = version => $"/usr/lib/postgresql/{version}/bin",
+        PostgresPackages = version => $"postgresql-{version}",
         EtcdConfigFile = "/etc/default/etcd",
         EtcdDataDirectory = "/var/lib/etcd/default",
     };
@@ -21,6 +22,7 @@ public sealed record PlatformLayout
         PatroniConfigFile = "/etc/patroni/patroni.yml",
         PostgresDataDirectory = version => $"/var/lib/pgsql/{version}/data",
         PostgresBinDirectory = version => $"/usr/pgsql-{version}/bin",
+        PostgresPackages = version => $"postgresql{version}-server and postgresql{version}-contrib",
         EtcdConfigFile = "/etc/etcd/etcd.conf",
         EtcdDataDirectory = "/var/lib/etcd/default.etcd",
     };
@@ -36,6 +38,9 @@ public sealed record PlatformLayout
 
     /// <summary>The directory of the programs of a major version of PostgreSQL.</summary>
     public required Func<int, string> PostgresBinDirectory { get; init; }
+
+    /// <summary>The packages with those programs and with amcheck, in words.</summary>
+    public required Func<int, string> PostgresPackages { get; init; }
 
     /// <summary>etcd's configuration file, as in the unit of its package.</summary>
     public required string EtcdConfigFile { get; init; }

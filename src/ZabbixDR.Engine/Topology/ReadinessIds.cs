@@ -37,7 +37,7 @@ internal static class ReadinessIds
 
         // The plans of the recoveries, which depend on all of the above.
         "recovery.point-in-time", "recovery.failover", "recovery.etcd-quorum", "recovery.etcd-snapshot",
-        "recovery.rebuild", "recovery.data-directory",
+        "recovery.rebuild", "recovery.data-directory", "recovery.older-programs",
 
         // What keeps it so.
         "schedule.full-backup", "schedule.diff-backup", "schedule.etcd-snapshot", "schedule.configuration",

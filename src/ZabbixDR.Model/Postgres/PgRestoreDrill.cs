@@ -71,6 +71,9 @@ public sealed record PgRestoreDrill
     /// </summary>
     public DateTimeOffset? KeptUntil { get; init; }
 
+    /// <summary>A command for the node that opens psql on the kept instance; null without -Keep.</summary>
+    public string? PsqlCommand { get; init; }
+
     /// <summary>
     /// A command for the node that dumps one table of the kept instance, for pg_restore. For a hypertable or a
     /// partitioned table it dumps all rows, as SQL for psql. Null without -Keep.

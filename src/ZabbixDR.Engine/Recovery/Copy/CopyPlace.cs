@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs.Locks;
@@ -41,6 +42,13 @@ internal sealed record CopyPlace(
     /// <summary>The folder of the node's postgresql.conf; null for its data directory.</summary>
     public string? ConfigDirectory { get; init; }
 
+    /// <summary>The major version of the backup set and of the programs; null for the topology's.</summary>
+    public int? Version { get; init; }
+
+    /// <summary>The topology's settings for the copy. A server refuses the options of another version.</summary>
+    public PostgresSettings SettingsOf(DeploymentSession deployment) =>
+        deployment.Topology.Postgres! with { Version = Version ?? deployment.Topology.Postgres.Version };
+
     /// <summary>
     /// Finds the first suitable node. Nodes of role scratch come first, then the standbys, then the primary, so that
     /// the drill disturbs the service as little as possible.
@@ -63,7 +71,7 @@ internal sealed record CopyPlace(
                 {
                     var config = await PostgresConfigDirectory.FindAsync(deployment.Topology, node, cancellation)
                         .ConfigureAwait(false);
-                    return place with { PassedOver = reasons, ConfigDirectory = config };
+                    return place! with { PassedOver = reasons, ConfigDirectory = config };
                 }
 
                 reasons.Add($"{node.Name}: {problem}");
@@ -99,7 +107,7 @@ internal sealed record CopyPlace(
     }
 
     // Returns the place, and why the node cannot run the drill; null if it can.
-    private static async Task<(CopyPlace Place, string? Problem)> CheckAsync(
+    private static async Task<(CopyPlace? Place, string? Problem)> CheckAsync(
         DeploymentSession deployment, INode node, CopyRequest request, PgBackRestBackup set, long needed,
         CancellationToken cancellation)
     {
@@ -108,14 +116,22 @@ internal sealed record CopyPlace(
         var paths = new NodePaths(deployment.Topology, platform);
         var data = paths.PostgresDataDirectory!;
         var wanted = request.Directory?.TrimEnd('/') ?? Parent(data);
-        var bin = paths.PostgresBinDirectory!;
+        var (postgres, version) = (deployment.Topology.Postgres!, PostgresPrograms.VersionOf(set));
+        var bin = version == postgres.Version
+            ? paths.PostgresBinDirectory
+            : await PostgresPrograms.FindAsync(postgres, node, platform, version, cancellation).ConfigureAwait(false);
+        if (bin is null)
+        {
+            return (null, $"it lacks PostgreSQL {version} ({PostgresPrograms.Advice(platform, version)})");
+        }
+
         var command = new ObservingCommand("sh", "-c", Script, "sh", wanted, bin) { User = "root" };
         var lines = (await node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines;
         var sizes = lines[1].Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var free = long.Parse(sizes[0], CultureInfo.InvariantCulture);
         var directory = lines[0].TrimEnd('/');
         var reserve = FreeSpace.Of(long.Parse(sizes[1], CultureInfo.InvariantCulture));
-        var place = new CopyPlace(node, bin, data, directory, new FreeSpace(directory, reserve), []);
+        var place = new CopyPlace(node, bin, data, directory, new FreeSpace(directory, reserve), []) { Version = version };
         if (lines is [_, _, var missing, ..])
         {
             return (place, missing);
@@ -132,8 +148,11 @@ internal sealed record CopyPlace(
                 + $"{ByteSize.ToText(needed)}, and {ByteSize.ToText(reserve)} must stay free");
         }
 
-        return (place, await MissingLibraryAsync(deployment, node, bin, cancellation).ConfigureAwait(false)
-            ?? await WhyUnseenAsync(deployment, node, set, cancellation).ConfigureAwait(false));
+        // The primary's libraries say nothing about those of an earlier database.
+        var library = set.IsOfEarlierDatabase
+            ? null
+            : await MissingLibraryAsync(deployment, node, bin, cancellation).ConfigureAwait(false);
+        return (place, library ?? await WhyUnseenAsync(deployment, node, set, cancellation).ConfigureAwait(false));
     }
 
     // A node for drills runs no server that would have shown it. Without a primary, the drill itself must show it.

@@ -52,7 +52,7 @@ internal sealed record CopyPlan(
 
         // A server that reads ahead asks for more WAL before it has replayed what it has. In a standby, that would look
         // like a stall. Any copy would fail at a damaged segment after its target.
-        var postgres = deployment.Topology.Postgres!;
+        var postgres = Unit.Place.SettingsOf(deployment);
         string[] prefetch = postgres.Version >= FirstWithPrefetch ? ["recovery_prefetch=off"] : [];
 
         // The copy sorts the values that it prints. Its unit protects the disk.

@@ -31,7 +31,7 @@ internal sealed record CopyUnit(string Id, CopyPlace Place)
 
     public StandaloneServer Server(DeploymentSession deployment, IEnumerable<string> settings)
     {
-        var postgres = deployment.Topology.Postgres!;
+        var postgres = Place.SettingsOf(deployment);
         return new StandaloneServer(Id, Place.BinDirectory, Scratch.DataDirectory, Place.DataDirectory, postgres)
         {
             ConfigDirectory = Place.ConfigDirectory,

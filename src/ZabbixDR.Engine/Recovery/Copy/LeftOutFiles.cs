@@ -46,6 +46,11 @@ internal sealed partial record LeftOutFiles(IReadOnlyList<LeftOutFiles.SparseFil
         DeploymentSession deployment, INode primary, PgBackRestBackup set, string tables,
         CancellationToken cancellation)
     {
+        if (set.IsOfEarlierDatabase)
+        {
+            return new([], "the backup set is of an earlier database");
+        }
+
         var server = deployment.Topology.Postgres!;
         var script = FindObstacle + ListUnread(tables);
         var unread = (await new Psql(server).WithScript("the list of the tables' files", script)

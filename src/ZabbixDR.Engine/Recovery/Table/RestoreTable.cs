@@ -78,7 +78,10 @@ public sealed class RestoreTable
         var windows = await ReadRecoveryWindows.RunAsync(
             deployment, options.Repository, options.Set, ReadRepositories.DefaultTimeLimit, cancellation)
             .ConfigureAwait(false);
-        var search = new RecoverySearch(options.Target!, options.Set, options.Repository, options.Timeline);
+        var search = new RecoverySearch(options.Target!, options.Set, options.Repository, options.Timeline)
+        {
+            IsForCopy = true,
+        };
         var path = await RecoveryJudge.RequireAsync(deployment, search, windows, isArchiving: false, cancellation)
             .ConfigureAwait(false);
 

@@ -34,7 +34,7 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         : "Take a full backup first, so that a recovery can start from it: Invoke-PgBackRestBackup Full. ";
 
     private string RemedyAfterUpgrade =>
-        "Only that version of PostgreSQL can recover them, with pgbackrest restore on another host."
+        "Invoke-PgRestoreDrill and Restore-PgTable restore such a set to its end, with -Immediate -BackupSet LABEL."
         + (windows.Windows.All(IsOfEarlierDatabase)
             ? " After an upgrade, run Initialize-PgBackRestStanza -Upgrade, and take a full backup."
             : "");
@@ -110,8 +110,9 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         // An earlier database has timelines with the same numbers, and only its own major version can recover it. So
         // it is followed only if nothing else can be meant, and the topology has that version.
         var byDatabase = followed.ToLookup(IsOfEarlierDatabase);
-        followed = byDatabase.Contains(false) ? byDatabase[false] : byDatabase[true].Where(
-            window => windows.SetsOf(window).All(set => set.DatabaseVersion == $"{windows.PostgresVersion}"));
+        var takesAnyVersion = search is { IsForCopy: true, Set: not null };
+        followed = byDatabase.Contains(false) ? byDatabase[false] : byDatabase[true].Where(window => takesAnyVersion
+            || windows.SetsOf(window).All(set => set.DatabaseVersion == $"{windows.PostgresVersion}"));
         return
         [
             .. followed.OrderByDescending(window => window.IsCurrent)

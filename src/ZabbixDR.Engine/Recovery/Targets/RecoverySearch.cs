@@ -19,6 +19,9 @@ internal sealed record RecoverySearch(RecoveryTarget Target, string? Set, int? R
     /// <summary>Whether <see cref="Near"/> is after the last archived commit, so older WAL is not searched.</summary>
     public bool IsRecent { get; init; }
 
+    /// <summary>Whether a named set may be of another major version. A copy runs that version's programs.</summary>
+    public bool IsForCopy { get; init; }
+
     /// <summary>Whether a recovery may end at a WAL gap before its target.</summary>
     public bool StopsAtGap { get; init; }
 

@@ -12,7 +12,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <remarks>
 /// <para>Use it on a schedule. Without a target, it picks a random backup set and a random time, so that scheduled
 /// drills test all of them over time. A kept set that is past the retention is drilled only if you name it. That drill
-/// recovers only to the end of the set, and does not count for Test-DrReadiness.</para>
+/// recovers only to the end of the set, and does not count for Test-DrReadiness. The same holds for a set from before
+/// a major upgrade, which needs the programs of its own version of PostgreSQL on the node.</para>
 /// <para>It restores the set with pgBackRest into a directory of its own. It starts PostgreSQL there without a network
 /// and with archiving off, and replays archived WAL to the target. PostgreSQL's log must say that it stopped there.
 /// Then it runs the acceptance test of a real recovery: with -Latest the replay must have reached the last archived
@@ -27,8 +28,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// or the timeout. If the management host fails, the drill continues and cleans up at its end. If its node loses power,
 /// the next drill on that node cleans up. A drill that does not pass returns an object with the details, and an error
 /// (RestoreDrillFailed).</para>
-/// <para>With -Keep the instance stays, for example to recover a single table. DumpCommand shows how to dump a table
-/// there. EndCommand stops and removes the instance, and so does the timeout.</para>
+/// <para>With -Keep the instance stays, for example to recover a single table. PsqlCommand opens psql there, and
+/// DumpCommand dumps a table. EndCommand stops and removes the instance, and so does the timeout.</para>
 /// </remarks>
 /// <example>
 /// <code>Invoke-PgRestoreDrill -Confirm:$false | Format-List</code>

@@ -49,6 +49,18 @@ public sealed class EarlierDatabaseTests
     }
 
     [Theory]
+    [InlineData("old")]
+    [InlineData(null)]
+    public async Task A_copy_takes_a_set_of_another_version_only_by_its_name(string? set)
+    {
+        var windows = await _cluster.ReadAsync() with { PostgresVersion = 17 };
+
+        var path = new ChooseRecoveryPath(windows, new(s_immediate, set, null, null) { IsForCopy = true }, null);
+
+        Assert.Equal(set ?? "new", path.Choose().Path?.Set.Label);
+    }
+
+    [Theory]
     [InlineData("17", 0, false)]
     [InlineData("18", 2, false)]
     [InlineData("18", 1, true)]

@@ -48,7 +48,7 @@ internal sealed record DrillScript(
 
     public UnitRequest ToUnit(DeploymentSession deployment)
     {
-        var postgres = deployment.Topology.Postgres!;
+        var postgres = Place.SettingsOf(deployment);
         var server = Server(deployment);
         var jobs = string.Create(CultureInfo.InvariantCulture, $"--jobs={Request.Processes}");
         string[] amcheck =
@@ -114,6 +114,13 @@ internal sealed record DrillScript(
         }
 
         return $"sudo -u {ShellQuoting.Quote([postgres.User])} {dump} TABLE >TABLE.dump";
+    }
+
+    /// <summary>The command that opens psql on the kept instance, as the owner of Zabbix's tables.</summary>
+    public string PsqlCommand(PostgresSettings postgres, string? owner)
+    {
+        var psql = new Psql(postgres with { SocketDirectory = StandaloneServer.FolderOf(Id) }) { Role = owner };
+        return ShellQuoting.Quote(["sudo", "-u", postgres.User, .. psql.ByHand]);
     }
 
     private string[] Connection(PostgresSettings postgres) =>

@@ -71,6 +71,7 @@ public sealed class RunDrill
         search ??= new RecoverySearch(
             request.Target ?? new RecoveryTarget(RecoveryTargetKind.Immediate, null, IsExclusive: false),
             request.Set, request.Repository, request.Timeline);
+        search = search with { IsForCopy = true };
         var path = await RecoveryJudge.RequireAsync(deployment, search, windows, isArchiving: false, cancellation)
             .ConfigureAwait(false);
         var place = await CopyPlace.FindAsync(deployment, request, path.Set, RoomToRecover.Of(path.Set), cancellation)
@@ -175,6 +176,7 @@ public sealed class RunDrill
                 + "primary, and Test-DrReadiness cluster.collation. REINDEX the damaged indexes, and take a full "
                 + "backup. If the primary is undamaged, compare glibc and ICU there and on the drill's node.",
             [{ Remediation: { } remedy }, ..] => remedy,
+            [{ Id: "drill.zabbix" } data, ..] => RemedyFor(data.Finding),
             _ => RemedyFor(ProgramErrorOf(checks)),
         };
 
@@ -186,6 +188,8 @@ public sealed class RunDrill
         _ when error.Contains("sftp error [4]", StringComparison.Ordinal) =>
             "pgBackRest may have reached the SFTP server's limit of open files. Raise it. Or set bundle: true for "
             + "the repository, run Install-PgBackRestConfiguration, and take a full backup.",
+        _ when error.Contains("could not access file \"", StringComparison.Ordinal) =>
+            "Install that library on the node, for the version of PostgreSQL that the backup set is from.",
         _ => "Rely only on the other backup sets until the cause is found: see Test-PgBackRestRepository -Full.",
     };
 
@@ -238,7 +242,7 @@ public sealed class RunDrill
         CancellationToken cancellation)
     {
         // Readiness asks whether the recent backups restore. An old kept set says nothing about them.
-        if (_script.Path.Set.IsPastRetention)
+        if (_script.Path.Set.IsPastRetention || _script.Path.Set.IsOfEarlierDatabase)
         {
             return;
         }
@@ -279,7 +283,7 @@ public sealed class RunDrill
 
     private PgRestoreDrill Describe(DateTimeOffset started, CopyOutput output, UnitReading end)
     {
-        var postgres = _deployment.Topology.Postgres!;
+        var postgres = _script.Place.SettingsOf(_deployment);
         var report = new DrillReport(_script, output, end, postgres.Database);
         var log = output.Log;
         var phases = report.Phases().ToList();
@@ -305,6 +309,7 @@ public sealed class RunDrill
         {
             KeptDirectory = _script.Scratch.Directory,
             KeptUntil = started + _script.Request.TimeLimit,
+            PsqlCommand = _script.PsqlCommand(postgres, report.Data?.Owner),
             DumpCommand = _script.DumpCommand(postgres, report.Data?.Owner),
             EndCommand = _script.Unit.EndCommand,
         };
