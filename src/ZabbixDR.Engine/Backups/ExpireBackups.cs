@@ -65,8 +65,9 @@ public sealed class ExpireBackups
     /// <summary>Finds out what would be removed. Changes nothing.</summary>
     /// <exception cref="DrException">
     /// <c>BackupMissing</c>, <c>BackupAmbiguous</c>, <c>RepositoryUnnamed</c>, <c>LastFullBackup</c>,
-    /// <c>SoundBackupsNeeded</c>, <c>BackupKept</c>, <c>KeepMarkUnreadable</c>, <c>LockHeld</c>, <c>RunHoldsNode</c>;
-    /// the failure to read the repositories; those of <see cref="PgBackRestErrors.From"/> and of <see cref="INode"/>.
+    /// <c>SoundBackupsNeeded</c>, <c>BackupKept</c>, <c>KeepMarkUnreadable</c>, <c>LockHeld</c>, <c>RunHoldsNode</c>,
+    /// <c>RetentionOutdated</c>; the failure to read the repositories; those of <see cref="PgBackRestErrors.From"/> and
+    /// of <see cref="INode"/>.
     /// </exception>
     public static async Task<ExpireBackups> PrepareAsync(
         DeploymentSession deployment, ExpireRequest request, CancellationToken cancellation)

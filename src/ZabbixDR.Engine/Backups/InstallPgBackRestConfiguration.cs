@@ -65,6 +65,9 @@ public sealed class InstallPgBackRestConfiguration
     /// <summary>Whether the file needs no change, owner and mode included.</summary>
     public bool IsRight { get; }
 
+    /// <summary>Whether pgBackRest would delete kept backups with the new file.</summary>
+    public bool LosesKeptBackups => Unguarded.Count > 0;
+
     /// <summary>Whether the node has the stanza, and the new file points a repository of it elsewhere.</summary>
     internal bool MovesRepository { get; private init; }
 

@@ -37,10 +37,17 @@ internal sealed record RetentionExpiry(IReadOnlyList<string> Sets, string? When,
         }
 
         var fulls = backups.Where(set => set.Type == PgBackRestBackupType.Full).ToList();
-        var retained = Without(backups, ExpiredFulls(fulls, retention, now));
-        var diffs = Beyond(retained.Where(set => set.Type != PgBackRestBackupType.Incr), retention.Diff);
-        retained = Without(retained, diffs.Where(set => set.Type == PgBackRestBackupType.Diff));
-        var withoutWal = WithoutWal(retained, retention, coming: 1);
+        var retained = Retained(coming: 0);
+        var withoutWal = WithoutWal(retained, retention, coming: 0);
+
+        // A recovery's backup expires nothing, so sets can be due already.
+        if (asked.Except(retained).Any(set => !set.IsKept || (!set.IsPastRetention && fulls.Contains(set))))
+        {
+            return Of(retained, $"with the next backup: {Rules(retention)}");
+        }
+
+        retained = Retained(coming: 1);
+        withoutWal = WithoutWal(retained, retention, coming: 1);
         if (asked.Except(retained).Union(asked.Intersect(withoutWal)).Any())
         {
             return Of(retained, $"with the next full backup: {Rules(retention)}");
@@ -56,6 +63,13 @@ internal sealed record RetentionExpiry(IReadOnlyList<string> Sets, string? When,
 
         var date = second.StoppedAt.AddDays(days).UtcDateTime.ToString("u", CultureInfo.InvariantCulture);
         return Of(Without(backups, [oldest]), $"with the first backup after {date}: {Rules(retention)}");
+
+        List<PgBackRestBackup> Retained(int coming)
+        {
+            var left = Without(backups, ExpiredFulls(fulls, retention, now, coming));
+            var diffs = Beyond(left.Where(set => set.Type != PgBackRestBackupType.Incr), retention.Diff, coming);
+            return Without(left, diffs.Where(set => set.Type == PgBackRestBackupType.Diff));
+        }
 
         RetentionExpiry Of(List<PgBackRestBackup> left, string text) => new(
             [.. asked.Except(left).Where(set => !set.IsKept).Select(set => set.Label)],
@@ -74,9 +88,9 @@ internal sealed record RetentionExpiry(IReadOnlyList<string> Sets, string? When,
 
     // By time, the newest full backup that is older than the period stays: a recovery to its beginning needs it.
     private static IEnumerable<PgBackRestBackup> ExpiredFulls(
-        List<PgBackRestBackup> fulls, Retention retention, DateTimeOffset now) => retention.Days is { } days
+        List<PgBackRestBackup> fulls, Retention retention, DateTimeOffset now, int coming) => retention.Days is { } days
         ? fulls.Where(set => (now - set.StoppedAt).TotalDays > days).SkipLast(1)
-        : Beyond(fulls, retention.Full);
+        : Beyond(fulls, retention.Full, coming);
 
     // Each coming backup takes one of the places.
     private static List<PgBackRestBackup> WithoutWal(
@@ -92,9 +106,8 @@ internal sealed record RetentionExpiry(IReadOnlyList<string> Sets, string? When,
         return beyond <= 0 ? [] : [.. sets.TakeWhile(set => set != counted.ElementAtOrDefault(beyond))];
     }
 
-    // The next full backup takes one of the places.
-    private static IEnumerable<PgBackRestBackup> Beyond(IEnumerable<PgBackRestBackup> sets, int? places) =>
-        places is { } count ? sets.SkipLast(count - 1) : [];
+    private static IEnumerable<PgBackRestBackup> Beyond(IEnumerable<PgBackRestBackup> sets, int? places, int coming) =>
+        places is { } count ? sets.SkipLast(count - coming) : [];
 
     private static List<PgBackRestBackup> Without(
         IEnumerable<PgBackRestBackup> sets, IEnumerable<PgBackRestBackup> expired)

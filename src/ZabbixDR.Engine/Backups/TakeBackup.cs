@@ -168,7 +168,7 @@ public sealed class TakeBackup
         else if (!_request.KeepsAll)
         {
             progress?.Report(new OperationProgress("Expiring the sets beyond the retention", 1));
-            await ExpireAsync(client, node, backup, messages, cancellation).ConfigureAwait(false);
+            await ExpireAllAsync(client, node, backup, messages, cancellation).ConfigureAwait(false);
         }
 
         return backup;
@@ -216,7 +216,7 @@ public sealed class TakeBackup
         messages?.Report(new OperationMessage(false, space));
     }
 
-    private async Task ExpireAsync(
+    private async Task ExpireAllAsync(
         PgBackRestClient client,
         IChangingNode node,
         PgBackRestBackup made,
@@ -236,28 +236,60 @@ public sealed class TakeBackup
             return;
         }
 
-        var request = new ExpireRequest(null, _request.Repository, _request.TimeLimit);
-        try
+        // A fault in one repository must not fill the disk of another.
+        var reached = RepositoryHost.ReachedBy(_deployment.Topology, Node.Definition);
+        int?[] numbers = _request.Repository is null && reached.Count > 1
+            ? [.. reached.Select(one => (int?)one.Number)]
+            : [_request.Repository];
+        DrException? failed = null;
+        foreach (var request in numbers.Select(number => new ExpireRequest(null, number, _request.TimeLimit)))
         {
-            var content = await client.ReadAsync(node, _request.Repository, cancellation).ConfigureAwait(false);
-            var expiries = await Expiry.PrepareAsync(_deployment, node, request, content, cancellation)
-                .ConfigureAwait(false);
-            if (KeepSoundSets.Why(content.Backups, expiries) is { } why)
+            try
             {
-                messages?.Report(new OperationMessage(
-                    true, $"Nothing was expired: {why}. The repository keeps more sets than the retention requires."));
-                return;
+                await ExpireAsync(client, node, request, messages, cancellation).ConfigureAwait(false);
             }
-
-            foreach (var expiry in expiries)
+            catch (DrException failure) when (failure.Id == nameof(KeepErrors.RetentionOutdated))
             {
-                await expiry.RunAsync(client, node, messages, cancellation).ConfigureAwait(false);
+                messages?.Report(new(true, $"Nothing was expired: {failure.Finding}. {KeepErrors.RecordRemedy}"));
+            }
+            catch (DrException failure)
+            {
+                var command = _deployment.PgBackRest.ExpireCommand(node, request);
+                failed ??= PgBackRestErrors.ExpireFailed(node.Name, command, made.Label, failure);
             }
         }
-        catch (DrException failure)
+
+        if (failed is not null)
         {
-            var command = _deployment.PgBackRest.ExpireCommand(node, request);
-            throw PgBackRestErrors.ExpireFailed(node.Name, command, made.Label, failure);
+            throw failed;
+        }
+    }
+
+    private async Task ExpireAsync(
+        PgBackRestClient client,
+        IChangingNode node,
+        ExpireRequest request,
+        IProgress<OperationMessage>? messages,
+        CancellationToken cancellation)
+    {
+        var content = await client.ReadAsync(node, request.Repository, cancellation).ConfigureAwait(false);
+        var expiries = await Expiry.PrepareAsync(_deployment, node, request, content, cancellation)
+            .ConfigureAwait(false);
+        if (KeepSoundSets.Why(content.Backups, expiries) is { } why)
+        {
+            messages?.Report(new OperationMessage(
+                true, $"Nothing was expired: {why}. The repository keeps more sets than the retention requires."));
+            return;
+        }
+
+        foreach (var expiry in expiries)
+        {
+            await expiry.RunAsync(client, node, messages, cancellation).ConfigureAwait(false);
+            foreach (var labels in expiry.Sets.GroupBy(set => set.Repository, set => set.Label))
+            {
+                var text = $"Expired in repository {labels.Key}: {string.Join(", ", labels)}.";
+                messages?.Report(new(IsWarning: false, text) { IsNotice = true });
+            }
         }
     }
 

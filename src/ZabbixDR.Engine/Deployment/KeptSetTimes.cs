@@ -9,18 +9,18 @@ internal static class KeptSetTimes
     // If the nodes do not share a repository, the first answer may lack the sets that another node has.
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(5);
 
-    /// <summary>Reads each repository that keeps backups. It needs no primary.</summary>
-    /// <exception cref="DrException">No node could read one of them.</exception>
+    /// <summary>Reads each repository, since an outdated topology may lack keep. It needs no primary.</summary>
+    /// <exception cref="DrException">No node could read a repository that keeps backups.</exception>
     public static async Task<IReadOnlyList<DateTimeOffset>> ReadAsync(
         DeploymentSession deployment, CancellationToken cancellation)
     {
         var times = new List<DateTimeOffset>();
-        foreach (var repository in deployment.Topology.PgBackRest?.Repositories.Where(one => one.KeepsBackups) ?? [])
+        foreach (var repository in deployment.Topology.PgBackRest?.Repositories ?? [])
         {
             var outcomes = await FirstAnswer.AskAsync(
                 RepositoryHost.AllWithPgBackRest(deployment), ReadOnAsync, _ => true, s_grace, cancellation)
                 .ConfigureAwait(false);
-            if (outcomes.All(outcome => outcome.Value is null))
+            if (repository.KeepsBackups && outcomes.All(outcome => outcome.Value is null))
             {
                 throw outcomes[0].Failure!;
             }

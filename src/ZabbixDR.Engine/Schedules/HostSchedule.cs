@@ -69,6 +69,9 @@ public sealed class HostSchedule
     /// <summary>A warning if the installation would replace the jobs of another deployment.</summary>
     public IEnumerable<string> Displaced => IsRight || Conflict is null ? [] : [$"{Node.Name}: {Conflict.Warning}"];
 
+    /// <summary>Whether pgBackRest's jobs are to be installed, with the topology's retention.</summary>
+    public bool InstallsRetention { get; private init; }
+
     internal NameConflict? Conflict { get; init; }
 
     // The jobs whose timers have to be set or removed.
@@ -89,7 +92,7 @@ public sealed class HostSchedule
         }
 
         var wanted = ReadSchedules.FilesOf(_deployment, _host, _timers, ModuleRun.OfThisSession(_deployment.Topology));
-        return With(wanted.Zip(_files, (file, old) => _timers.Compared(file, old.Found)), isChosen);
+        return With(wanted.Zip(_files, (file, old) => _timers.Compared(file, old.Found)), isChosen, installs: true);
     }
 
     /// <summary>Tries the wanted jobs in their own environment, and says why one would fail.</summary>
@@ -105,7 +108,7 @@ public sealed class HostSchedule
     {
         var isShared = _files.Any(file => file is { Job: { } job, Found: not null } && !isChosen(job));
         var removed = _files.Where(file => file.Job is not null || !isShared);
-        return With(removed.Select(file => file with { Text = null }), isChosen);
+        return With(removed.Select(file => file with { Text = null }), isChosen, installs: false);
     }
 
     /// <summary>Makes the changes, and reads the result.</summary>
@@ -172,7 +175,7 @@ public sealed class HostSchedule
             .ConfigureAwait(false);
     }
 
-    private HostSchedule With(IEnumerable<HostFile> files, Func<DrScheduledJob, bool> isChosen) => new(
+    private HostSchedule With(IEnumerable<HostFile> files, Func<DrScheduledJob, bool> isChosen, bool installs) => new(
         _deployment,
         _host,
         [.. files.Where(file => file.Job is not { } job || isChosen(job))],
@@ -180,6 +183,7 @@ public sealed class HostSchedule
         [.. Jobs.Where(job => isChosen(job.Job))])
     {
         Conflict = Conflict,
+        InstallsRetention = installs && !_host.IsManagement,
     };
 
     private bool IsWanted(DrScheduledJob job) => _files.Any(file => file.Job == job && file.Text is not null);

@@ -135,8 +135,9 @@ internal sealed class JobPrograms(DeploymentSession deployment)
         var info = AsUser(commands.Info(repository.Number));
         var dryRun = AsUser(commands.TryExpire(plain.Counting(repository)));
         var annotate = AsUser(commands.Annotate(repository.Number));
-        var expire = !repository.KeepsBackups ? AsUser(commands.Expire(plain)) : KeepingJobs.Expire(
-            repository, info, dryRun, AsUser(commands.Expire(plain.Guarded())), annotate);
+        var expire = repository.KeepsBackups
+            ? KeepingJobs.Expire(repository, info, dryRun, AsUser(commands.Expire(plain.Guarded())), annotate)
+            : $"keeps_nothing {repository.Number} && {AsUser(commands.Expire(plain))}";
         var manifest = AsUser(commands.ReadManifest(repository.Number, "@label@"));
         var catalog = repository.Host is null ? AsUser(MissingFiles.ListCatalog(deployment.Topology.Postgres!)) : "";
         var backUp = ShellQuoting.Quote(

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.PgBackRest.Keeping;
 
 namespace ZabbixDR.Engine.Schedules;
 
@@ -18,16 +19,8 @@ internal static partial class KeepingJobs
         $"expire_unkept {RulesOf(repository)} {ShellQuoting.Quote([info, dryRun, expire, annotate])}";
 
     /// <summary>The retention as one word, such as <c>repo=1,full=2,monthly=12</c>.</summary>
-    public static string RulesOf(RepositorySettings repository)
-    {
-        (string Name, int? Count)[] rules =
-        [
-            ("repo", repository.Number), ("full", repository.RetentionFull), ("days", repository.RetentionDays),
-            ("diff", repository.RetentionDiff), ("weekly", repository.RetentionWeekly),
-            ("monthly", repository.RetentionMonthly), ("yearly", repository.RetentionYearly),
-        ];
-        return string.Join(',', rules.Where(rule => rule.Count > 0).Select(rule => $"{rule.Name}={rule.Count}"));
-    }
+    public static string RulesOf(RepositorySettings repository) =>
+        $"repo={repository.Number},{RetentionRecord.LimitsOf(repository)}";
 
     /// <summary>Reads the rules that a node's installed jobs apply; null if it has no jobs.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>

@@ -82,6 +82,15 @@ back_up() {
     [ "$(expire_auto)" = n ] || eval "$3" || failed=1
 }
 
+# A job from before the repository kept backups must not let pgBackRest remove them. Reads the info of back_up.
+keeps_nothing() {
+    case $info in *'"zabbixdr-retention":'*) ;; *) return 0 ;; esac
+    echo "ERROR: the backup is complete, but nothing was expired: repository $1 keeps backups, and this job's" \
+        "retention lacks keep. Connect with the current topology file, and run Install-PgBackRestConfiguration" \
+        "-Merge and Install-DrSchedule."
+    return 1
+}
+
 # In the output of info, each set has its annotations before its error.
 with_missing_as_error() {
     awk -F '"error":' -v OFS='"error":' -v key="\"$missing_key\":" '

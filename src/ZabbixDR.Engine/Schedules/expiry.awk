@@ -1,4 +1,4 @@
-# Plans the expiry of a repository that keeps backups. KeptSets.cs and ExpiryPlan.cs have the same rules.
+# Plans the expiry of a repository that keeps backups. KeptSets, ExpiryPlan and RetentionRecord have the same rules.
 # Input: the JSON of pgbackrest info for the repository, with one token on each line.
 # Variables: rules (such as repo=1,full=2,monthly=12), now (Unix time), due (the labels that the retention has passed),
 # and has_archive (1 if pgbackrest.conf has a retention for WAL).
@@ -85,6 +85,33 @@ function starts_lower(set,    database, start) {
     return start < first_start[database]
 }
 
+# Either of full and days can keep more than the other. Without diff, all differential backups stay.
+function keeps_less(record,    count, words, limit, key) {
+    if (record !~ /^version=1(,(full|days|diff|weekly|monthly|yearly)=[1-9][0-9]*)+$/) return 1
+    count = split(record, words, /[,=]/)
+    for (key = 3; key < count; key += 2) limit[words[key]] = words[key + 1]
+    for (key in limit) if (key != "diff" && rule[key] + 0 < limit[key] + 0) return 1
+    return rule["diff"] + 0 > 0 && (limit["diff"] + 0 == 0 || rule["diff"] + 0 < limit["diff"] + 0)
+}
+
+# The newest full backup gets a copy of the recorded retention before any set is removed. If the repository had no set
+# when the job was installed, there is no record yet.
+function heed_record(    set, record, newest) {
+    record = "version=1" substr(rules, index(rules, ","))
+    for (set = 1; set <= sets; set++) {
+        if (field[set, "type"] == "full") newest = set
+        if (!((set, "annotation.zabbixdr-retention") in field)) continue
+        record = field[set, "annotation.zabbixdr-retention"]
+        if (keeps_less(record)) {
+            fail("the backup is complete, but this job's retention (" rules ") keeps less than the repository has " \
+                "recorded (" record "). Connect with the current topology file, and run Install-DrSchedule.")
+        }
+    }
+    if (!((newest, "annotation.zabbixdr-retention") in field)) {
+        print "annotate --set=" label[newest] " --annotation=zabbixdr-retention=" record
+    }
+}
+
 function expires(one) { return (one in is_due) && !(one in kept) }
 
 END {
@@ -98,6 +125,7 @@ END {
         if (label[set] !~ /^[0-9-]+F(_[0-9-]+[DI])?$/ || stop[set] == 0) fail("the list of backups cannot be read.")
     }
     for (set = 1; set <= sets; set++) if ((set, "annotation.zabbixdr-keep") in field) keep_marked(set)
+    heed_record()
     keep_periods("weekly")
     keep_periods("monthly")
     keep_periods("yearly")

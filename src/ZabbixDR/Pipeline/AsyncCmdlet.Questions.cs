@@ -137,6 +137,31 @@ public abstract partial class AsyncCmdlet
             ? Permit(title)
             : null;
 
+    /// <summary>
+    /// Asks for a change that has a high impact, whatever the command declares. If nobody is asked, it shows the text.
+    /// </summary>
+    private protected ChangePermit? AskToLose(string text, string question, string title, bool force)
+    {
+        if (Confirmation.IsNeeded(this, MyInvocation, GetVariableValue)
+            || Confirmation.IsWhatIf(MyInvocation, GetVariableValue))
+        {
+            return AskToChange(text, question, title);
+        }
+
+        if (force || !Confirmation.IsNeeded(this, MyInvocation, GetVariableValue, ConfirmImpact.High))
+        {
+            Say(text);
+            return Permit(title);
+        }
+
+        if (!Confirmation.CanBeGiven(Host))
+        {
+            throw NobodyToAnswer($"{NoScreen}: {text}", null);
+        }
+
+        return Ask(() => ShouldContinue($"{text}\n{question}", title)) ? Permit(title) : null;
+    }
+
     private ChangePermit Permit(string title) =>
         ChangePermit.AfterConsent(title, new QuestionsOfRun(this).AskAsync, MyInvocation.MyCommand?.Name);
 

@@ -14,7 +14,9 @@ internal static class Confirmation
     /// <param name="cmdlet">The command.</param>
     /// <param name="invocation">How it was called.</param>
     /// <param name="variable">Reads a preference variable.</param>
-    public static bool IsNeeded(Cmdlet cmdlet, InvocationInfo invocation, Func<string, object?> variable)
+    /// <param name="impact">The impact of one change; null for that of the command.</param>
+    public static bool IsNeeded(
+        Cmdlet cmdlet, InvocationInfo invocation, Func<string, object?> variable, ConfirmImpact? impact = null)
     {
         var command = cmdlet.GetType().GetCustomAttribute<CmdletAttribute>()!;
         if (!command.SupportsShouldProcess || IsWhatIf(invocation, variable))
@@ -26,7 +28,7 @@ internal static class Confirmation
             ? ((SwitchParameter)given).IsPresent
             : LanguagePrimitives.TryConvertTo<ConfirmImpact>(variable("ConfirmPreference"), out var preference)
                 && preference != ConfirmImpact.None
-                && ((cmdlet as AsyncCmdlet)?.LowerImpact ?? command.ConfirmImpact) >= preference;
+                && (impact ?? (cmdlet as AsyncCmdlet)?.LowerImpact ?? command.ConfirmImpact) >= preference;
     }
 
     /// <summary>True if nothing may be changed. -WhatIf of a calling function sets the preference variable.</summary>

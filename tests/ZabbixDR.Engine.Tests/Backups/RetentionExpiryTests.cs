@@ -26,6 +26,17 @@ public sealed class RetentionExpiryTests
         Assert.Equal((expired, firstLeft), (string.Join(' ', expiry.Sets), expiry.FirstLeft?.Label));
     }
 
+    [Theory]
+    [InlineData(3, "with the next full backup")]
+    [InlineData(2, "with the next backup")]
+    public void A_set_that_is_already_due_goes_with_a_backup_of_any_type(int full, string when)
+    {
+        var expiry = Next(new(full, null, null));
+
+        Assert.Equal($"{when}: the retention is {full} full backups", expiry.When);
+        Assert.Equal(["0", "3"], expiry.Sets);
+    }
+
     [Fact]
     public void By_days_the_oldest_backup_goes_when_the_second_one_reaches_back_far_enough()
     {

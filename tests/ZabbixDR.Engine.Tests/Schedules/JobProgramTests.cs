@@ -147,6 +147,21 @@ public sealed class JobProgramTests : IDisposable
     }
 
     [Theory]
+    [InlineData(KeepsBackups, "keeps less than the repository has recorded (version=1,full=2,diff=1,yearly=10)")]
+    [InlineData("", "this job's retention lacks keep")]
+    public async Task A_job_with_an_outdated_retention_expires_nothing_and_says_why(string settings, string message)
+    {
+        var repository = SetKeeping("F2026-01-01 F2027-01-08 F2027-01-15");
+        repository.Settings = repository.Settings with { RetentionYearly = 10 };
+        File.WriteAllText(InFolder("info"), repository.Install().Info);
+
+        Assert.Equal(1, await RunAsync(settings: settings));
+
+        Assert.Contains(message, Log, StringComparison.Ordinal);
+        Assert.Equal("", Calls);
+    }
+
+    [Theory]
     [InlineData("10 20_fsm", "--annotation=zabbixdr-missing-files=base/5/20\n", "the new backup lacks base/5/20")]
     [InlineData(null, "", "ERROR: it is unknown whether")]
     public async Task Nothing_expires_unless_the_new_set_has_each_file(string? files, string call, string message)
@@ -395,7 +410,7 @@ public sealed class JobProgramTests : IDisposable
     // Only changes count as calls. After the Nth one, info prints the file info.N if there is one.
     private ModelRepository SetKeeping(string sets)
     {
-        var repository = ExpiryCaseTests.Make(ModelRepository.WithKeep(), sets);
+        var repository = ExpiryCaseTests.Make(ModelRepository.WithKeep() with { RetentionDiff = 1 }, sets);
         File.WriteAllText(InFolder("info"), repository.Info);
         File.WriteAllText(InFolder("dry-run"), repository.DryRun);
         _programs.Add(

@@ -22,6 +22,7 @@ public sealed class KeepBackupTests(LabFixture fixture, ITestOutputHelper output
         await TypeAsync("Install-PgBackRestConfiguration -Merge");
 
         await KeepAndReleaseAsync(Lab.TopologyFile);
+        await OutdateAndShortenAsync();
     }
 
     [ProgramFact("micromamba", "pwsh")]
@@ -41,7 +42,7 @@ public sealed class KeepBackupTests(LabFixture fixture, ITestOutputHelper output
 
     private async Task KeepAndReleaseAsync(string withoutKeeping)
     {
-        var full = await TypeAsync("(Invoke-PgBackRestBackup Full).Label");
+        var full = await TypeAsync("(Invoke-PgBackRestBackup Full 6>$null).Label");
         var quoted = Reason.Replace("'", "''", StringComparison.Ordinal);
         var kept = await TypeAsync($"(Invoke-PgBackRestBackup Incr -KeepReason '{quoted}').Label");
         var later = await TypeAsync("(Invoke-PgBackRestBackup Incr).Label");
@@ -65,8 +66,29 @@ public sealed class KeepBackupTests(LabFixture fixture, ITestOutputHelper output
         await TypeAsync($"Protect-PgBackRestBackup {full} -Until 2999-01-01; Unprotect-PgBackRestBackup {kept}");
         Assert.Equal(kept, await TypeAsync("(Remove-PgBackRestBackup 6>$null).Label"));
         await TypeAsync($"Get-PgBackRestBackup {full} | Unprotect-PgBackRestBackup");
-        var last = await TypeAsync("(Invoke-PgBackRestBackup Diff).Label");
-        Assert.Equal([recent, last], await LabelsAsync());
+        await ExpectAsync("Invoke-PgBackRestBackup Diff", $"Expired in repository 1: {full}.");
+        Assert.Equal([recent], (await LabelsAsync()).SkipLast(1));
+    }
+
+    // The session and the job of pg-siteA have a retention without yearly backups.
+    private async Task OutdateAndShortenAsync()
+    {
+        var longer = Fixture.TopologyWith("full: 2", "full: 1\n    yearly: 10");
+        var yearly = (await LabelsAsync())[0];
+        await TypeAsync($"Install-DrSchedule pg-siteB -Topology '{longer}'");
+
+        await ExpectAsync("Invoke-PgBackRestBackup Full", "has recorded the retention { full: 1, yearly: 10 }");
+        await ExpectErrorAsync("Start-DrSchedule pg-siteA DiffBackup", "keeps less than the repository has recorded");
+        await ExpectErrorAsync("Remove-PgBackRestBackup", "Nothing was removed");
+        await ExpectErrorAsync($"Remove-PgBackRestBackup {yearly}", "yearly backup");
+        await ExpectAsync($"({Checks}).Finding", "nothing expires with this topology");
+        await ExpectErrorAsync("& { $ConfirmPreference = 'High'; Install-DrSchedule pg-site* }", yearly);
+        Assert.Equal(yearly, (await LabelsAsync())[0]);
+
+        await ExpectAsync("Install-DrSchedule pg-site*", $"removes with the next backup: {yearly} (now kept");
+        await TypeAsync("Start-DrSchedule pg-siteA DiffBackup");
+        Assert.DoesNotContain(yearly, await LabelsAsync());
+        await ExpectNoFailureAsync(Checks);
     }
 
     private Task<IReadOnlyList<string>> LabelsAsync() => _pgBackRest.LabelsAsync("pg-siteA");

@@ -104,7 +104,7 @@ public sealed class RebuildFromBucketTests(LabFixture fixture, ITestOutputHelper
         File.Copy($"{Lab.OperatorFolder}/known_hosts", $"{folder}/known_hosts");
     }
 
-    private Task<string> BackUpAsync() => TypeAsync("(Invoke-PgBackRestBackup Full 3>$null).Label");
+    private Task<string> BackUpAsync() => TypeAsync("(Invoke-PgBackRestBackup Full 3>$null 6>$null).Label");
 
     private async Task<string> QueryAsync(string sql) => await Lab.QueryAsync(await Lab.LeaderAsync(), "zabbix", sql);
 }

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Config;
+using ZabbixDR.Engine.PgBackRest.Keeping;
 using ZabbixDR.Engine.Schedules;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
@@ -21,7 +22,7 @@ internal sealed class BackupExpiry : Check<IReadOnlyList<DrCheck>>
 
     public override string Tries =>
         "Looks in pgbackrest info for unreadable marks, and for full sets that are still past the retention after two "
-        + "more backups. Compares the retention in the installed backup jobs with the topology's.";
+        + "more backups. Compares the topology's retention with the repository's record and with the installed jobs.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology)
         ?? (topology.PgBackRest!.Repositories.Any(one => one.KeepsBackups) ? null : "no repository keeps backups");
@@ -41,6 +42,12 @@ internal sealed class BackupExpiry : Check<IReadOnlyList<DrCheck>>
         {
             var cause = $"nothing expires in {name}, because the mark of {marked.Label} cannot be read";
             return Verdict.Fail(null, Expected, marked.KeepReason!, cause, KeepErrors.MarkRemedy(marked));
+        }
+
+        if (RetentionRecord.Exceeding(repository, sets) is { } recorded)
+        {
+            var cause = $"nothing expires with this topology: {KeepErrors.Difference(repository, recorded)}";
+            return Verdict.Fail(null, Expected, "nothing expires", cause, KeepErrors.RecordRemedy);
         }
 
         // A recovery's backup expires nothing, so only what was due before the newest backup counts. An expiry either
@@ -68,6 +75,12 @@ internal sealed class BackupExpiry : Check<IReadOnlyList<DrCheck>>
         };
     }
 
+    /// <summary>A warning if the record would let an outdated topology remove what this one keeps.</summary>
+    internal static DrCheck? OfRecord(RepositorySettings repository, IReadOnlyList<PgBackRestBackup> sets) =>
+        RetentionRecord.In(sets, repository.Number) is [var only] && only != RetentionRecord.Of(repository)
+            ? Verdict.Warn(null, Expected, $"{only}", KeepErrors.Difference(repository, only), KeepErrors.RecordRemedy)
+            : null;
+
     /// <summary>The fault of a node's installed jobs; null if they apply the repository's retention.</summary>
     internal static DrCheck? OfJobs(string node, RepositorySettings repository, IEnumerable<string> rules)
     {
@@ -76,7 +89,7 @@ internal sealed class BackupExpiry : Check<IReadOnlyList<DrCheck>>
         var finding = installed is null
             ? $"the installed backup jobs never expire anything in repository {repository.Number}"
             : $"the installed backup jobs apply a retention to repository {repository.Number} that differs from the "
-                + "topology's, and may remove backups that the topology keeps";
+                + "topology's, and may remove backups that the topology keeps, or none at all";
         return installed == wanted
             ? null
             : Verdict.Fail(node, wanted, installed ?? "none", finding, "Run Install-DrSchedule.");
@@ -88,8 +101,9 @@ internal sealed class BackupExpiry : Check<IReadOnlyList<DrCheck>>
         var deployment = context.Deployment;
         var ofJobs = await Task.WhenAll(RepositoryHost.AllWithPgBackRest(deployment).Select(ReadJobsAsync))
             .ConfigureAwait(false);
+        var sets = state.Backups.Value?.Backups ?? [];
         var ofSets = deployment.Topology.PgBackRest!.Repositories.Where(one => one.KeepsBackups)
-            .Select(one => OfSets(one, state.Backups.Value?.Backups ?? []));
+            .Select(one => OfSets(one, sets) ?? OfRecord(one, sets));
         return [.. ofJobs.SelectMany(checks => checks).Concat(ofSets).OfType<DrCheck>()];
 
         async Task<IEnumerable<DrCheck?>> ReadJobsAsync(INode node)

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Config;
+using ZabbixDR.Engine.PgBackRest.Keeping;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
@@ -51,7 +52,8 @@ internal sealed class KeptBackupGuard : Check<KeepingConfigurations>
     {
         var (settings, sets) = (context.Deployment.Topology.PgBackRest!, state.Backups.Value?.Backups ?? []);
         var repositories = settings.Repositories.Where(one => one.KeepsBackups
-            || sets.Any(set => set.Repository == one.Number && (set.IsKept || set.IsPastRetention))).ToList();
+            || sets.Any(set => set.Repository == one.Number && (set.IsKept || set.IsPastRetention))
+            || RetentionRecord.In(sets, one.Number).Count > 0).ToList();
         if (repositories.Count == 0)
         {
             return new KeepingConfigurations([], [], []);

@@ -11,9 +11,6 @@ internal sealed class RecoveryWindowCurrent : Check<RecoveryWindows>
     private const string NotCompared = "it is not known whether each segment continues the one before it";
     private const string Diagnose = "Debug-DrDeployment finds the cause.";
 
-    private const string Remedy = "Run Invoke-PgBackRestBackup -Type Full: it starts a new window. "
-        + "Then find out why WAL was lost: Get-PgArchiverStatus.";
-
     public override string Id => "recovery.window";
 
     public override string Title => "Archived WAL is continuous from a backup until now";
@@ -86,7 +83,8 @@ internal sealed class RecoveryWindowCurrent : Check<RecoveryWindows>
         {
             (not null, _) => "Get-DrScenario shows the choices, and what each one loses.",
             (_, not null) => $"Run Invoke-PgBackRestBackup -Type Full -Repository {repository}.",
-            _ => Remedy,
+            _ => $"Run Invoke-PgBackRestBackup -Type Full -Repository {repository}: it starts a new window. "
+                + "Then find out why WAL was lost: Get-PgArchiverStatus.",
         };
         return Verdict.Fail(
             null, Expected, $"repository {repository}: {actual}", $"repository {repository}: {finding}", remedy);

@@ -16,12 +16,21 @@ namespace ZabbixDR.Engine.Backups.Keeping;
 /// <param name="Plan">The steps that spare the kept sets; null if one command of pgBackRest does it all.</param>
 internal sealed record Expiry(ExpireRequest Request, ExpireReport Report, ExpiryPlan? Plan)
 {
+    /// <summary>The set that first gets a copy of the recorded retention; null if none needs one.</summary>
+    public (PgBackRestBackup Set, RetentionRecord Record)? Copy { get; init; }
+
     /// <summary>The sets that will be removed.</summary>
     public IEnumerable<(int Repository, string Label)> Sets =>
         Plan?.Expiring.Select(set => (set.Repository, set.Label)) ?? Report.Sets;
 
     /// <summary>The command that removes the WAL, which is the last step of a plan.</summary>
     public ExpireRequest OfWal => Plan is null ? Request : Request.Guarded(Plan.WalOfFulls);
+
+    private IEnumerable<(PgBackRestBackup Set, IReadOnlyList<(string, string)> Values)> Annotations =>
+    [
+        .. Copy is var (holder, record) ? new[] { (holder, record.Annotations) } : [],
+        .. (Plan?.ToAnnotate ?? []).Select(set => (set, KeepMark.PastRetention)),
+    ];
 
     /// <summary>Finds out what a request would remove. Changes nothing.</summary>
     /// <param name="deployment">The deployment.</param>
@@ -30,8 +39,8 @@ internal sealed record Expiry(ExpireRequest Request, ExpireReport Report, Expiry
     /// <param name="content">The content of the repositories, just read.</param>
     /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
-    /// <c>BackupKept</c>, <c>KeepMarkUnreadable</c>, <c>BackupInfoOutdated</c>, the failures of the content, and those
-    /// of the dry run.
+    /// <c>BackupKept</c>, <c>KeepMarkUnreadable</c>, <c>BackupInfoOutdated</c>, <c>RetentionOutdated</c>, the failures
+    /// of the content, and those of the dry run.
     /// </exception>
     public static async Task<IReadOnlyList<Expiry>> PrepareAsync(
         DeploymentSession deployment, INode node, ExpireRequest request, StanzaContent content,
@@ -40,12 +49,23 @@ internal sealed record Expiry(ExpireRequest Request, ExpireReport Report, Expiry
         var (client, sets) = (deployment.PgBackRest, content.Backups);
         var repositories = deployment.Topology.PgBackRest!.Repositories
             .Where(one => one.Number == (request.Repository ?? one.Number)).ToList();
+        foreach (var repository in request.Label is null ? repositories : [])
+        {
+            if (RetentionRecord.Exceeding(repository, sets) is { } recorded)
+            {
+                throw KeepErrors.RetentionOutdated(node.Name, repository, recorded);
+            }
+        }
+
         if (request.Label is not null || (!repositories.Exists(one => one.KeepsBackups) && !sets.Any(IsKeptHere)))
         {
             var report = await client.TryExpireAsync(node, request, cancellation).ConfigureAwait(false);
             var kept = RequireRead(content, report.Sets.Select(set => set.Repository)).FirstOrDefault(
                 set => report.Sets.Contains((set.Repository, set.Label)) && IsRefused(set, request));
-            return kept is null ? [new(request, report, null)] : throw KeepErrors.BackupKept(node.Name, request, kept);
+            var copy = RetentionRecord.ToCopy(sets, request.Repository, request.Label);
+            return kept is null
+                ? [new(request, report, null) { Copy = copy }]
+                : throw KeepErrors.BackupKept(node.Name, request, kept);
         }
 
         var expiries = new List<Expiry>();
@@ -59,7 +79,7 @@ internal sealed record Expiry(ExpireRequest Request, ExpireReport Report, Expiry
             var isStepwise = repository.KeepsBackups || plan.Sets.Any(IsKeptHere);
             expiries.Add(isStepwise && report.HasUnlistedSet
                 ? throw KeepErrors.BackupInfoOutdated(node.Name, number)
-                : new(own, report, isStepwise ? plan : null));
+                : new(own, report, isStepwise ? plan : null) { Copy = plan.ToRecord(repository) });
         }
 
         return expiries;
@@ -70,7 +90,7 @@ internal sealed record Expiry(ExpireRequest Request, ExpireReport Report, Expiry
     /// <summary>The command lines, in order.</summary>
     public IEnumerable<ChangingCommand> Commands(PgBackRestCommands commands) =>
     [
-        .. (Plan?.ToAnnotate ?? []).Select(set => commands.Annotate(set.Repository, set.Label, KeepMark.PastRetention)),
+        .. Annotations.Select(one => commands.Annotate(one.Set.Repository, one.Set.Label, one.Values)),
         .. (Plan?.ToRemove ?? []).Select(set => commands.Expire(Removal(set))),
         commands.Expire(OfWal),
     ];
@@ -85,9 +105,9 @@ internal sealed record Expiry(ExpireRequest Request, ExpireReport Report, Expiry
         CancellationToken cancellation)
     {
         var work = client.WorkOn(node);
-        foreach (var set in Plan?.ToAnnotate ?? [])
+        foreach (var (set, values) in Annotations)
         {
-            await work.AnnotateAsync(set, KeepMark.PastRetention, cancellation).ConfigureAwait(false);
+            await work.AnnotateAsync(set, values, cancellation).ConfigureAwait(false);
         }
 
         // A set can be protected while another one is being removed, and a backup can end meanwhile. So the sets are

@@ -7,10 +7,30 @@ namespace ZabbixDR.Engine.Backups.Keeping;
 /// <summary>The errors about kept backup sets.</summary>
 internal static class KeepErrors
 {
+    /// <summary>What to do if the topology's retention is not the recorded one.</summary>
+    public const string RecordRemedy = "If the topology file or this session is outdated, connect with the current "
+        + "file. To change the retention, run Install-PgBackRestConfiguration -Merge and Install-DrSchedule. They list "
+        + "the backups that will be removed.";
+
     /// <summary>What to do about a set whose mark cannot be read.</summary>
     public static string MarkRemedy(PgBackRestBackup set) =>
         $"Set the mark again with Protect-PgBackRestBackup {set.Label} -Repository {set.Repository}, "
         + "or remove it with Unprotect-PgBackRestBackup.";
+
+    /// <summary>Says that the topology's retention is not the recorded one.</summary>
+    public static string Difference(RepositorySettings repository, RetentionRecord recorded) =>
+        $"repository {repository.Number} has recorded the retention {recorded}, and the topology has "
+        + RetentionRecord.Describe(repository);
+
+    /// <error>The topology keeps less than the repository has recorded, so nothing was expired.</error>
+    public static DrException RetentionOutdated(string node, RepositorySettings repository, RetentionRecord recorded) =>
+        DrException.Of(
+            DrErrorKind.Precondition,
+            node,
+            $"Expiring the sets of repository {repository.Number}",
+            $"{Difference(repository, recorded)}, which may keep less",
+            $"Nothing was removed. {RecordRemedy}")
+        .Advising(RepairCmdlets.InstallConfiguration);
 
     /// <error>The backup set is kept, or a kept set depends on it, so it was not removed.</error>
     public static DrException BackupKept(string node, ExpireRequest request, PgBackRestBackup set) => DrException.Of(

@@ -61,6 +61,15 @@ internal sealed class ExpiryPlan(int repository, IEnumerable<PgBackRestBackup> a
         }
     }
 
+    /// <summary>
+    /// Before all steps: the set that gets the recorded retention. A repository that had no set at the installation
+    /// gets the record with its first one.
+    /// </summary>
+    public (PgBackRestBackup Set, RetentionRecord Record)? ToRecord(RepositorySettings settings) =>
+        Sets is [var first] && RetentionRecord.Of(first) is null && RetentionRecord.Of(settings) is { } own
+            ? (first, own)
+            : RetentionRecord.ToCopy(Sets, repository);
+
     /// <summary>Whether pgBackRest itself would remove a set.</summary>
     public bool IsDue(PgBackRestBackup set) => _due.Contains(set.Label);
 

@@ -14,18 +14,21 @@ internal static class KeptSets
     [
         new(
             PgBackRestKeep.Weekly,
+            "weekly",
             repository => repository.RetentionWeekly,
             day => day.AddDays(-(((int)day.DayOfWeek + 6) % 7)),
             (start, count) => start.AddDays(7 * count),
             start => $"weekly backup of {ISOWeek.GetYear(start)}-W{ISOWeek.GetWeekOfYear(start):00}"),
         new(
             PgBackRestKeep.Monthly,
+            "monthly",
             repository => repository.RetentionMonthly,
             day => day.AddDays(1 - day.Day),
             (start, count) => start.AddMonths(count),
             start => string.Create(CultureInfo.InvariantCulture, $"monthly backup of {start:yyyy-MM}")),
         new(
             PgBackRestKeep.Yearly,
+            "yearly",
             repository => repository.RetentionYearly,
             day => day.AddDays(1 - day.DayOfYear),
             (start, count) => start.AddYears(count),
@@ -36,13 +39,27 @@ internal static class KeptSets
     /// <param name="sets">All sets of a stanza in some repositories.</param>
     /// <param name="repositories">The repositories of the topology. Marks count in any repository.</param>
     /// <param name="now">The time by which marks and periods end.</param>
+    /// <param name="heedsRecord">Whether a recorded retention counts where it keeps more than the topology.</param>
     public static IReadOnlyList<PgBackRestBackup> Describe(
-        IReadOnlyList<PgBackRestBackup> sets, IReadOnlyList<RepositorySettings> repositories, DateTimeOffset now)
+        IReadOnlyList<PgBackRestBackup> sets,
+        IReadOnlyList<RepositorySettings> repositories,
+        DateTimeOffset now,
+        bool heedsRecord = true)
     {
-        var unguarded = repositories.Where(one => !one.KeepsBackups).Select(one => one.Number).ToList();
+        var records = sets.Where(set => heedsRecord && RetentionRecord.Of(set) is not null)
+            .ToLookup(set => set.Repository, set => RetentionRecord.Of(set)!);
+        var unguarded = repositories.Where(one => !one.KeepsBackups && !records.Contains(one.Number))
+            .Select(one => one.Number).ToList();
+        var byTiers =
+            from own in sets.GroupBy(set => set.Repository)
+            from tier in s_tiers
+            let count = repositories.Where(one => one.Number == own.Key).Select(tier.Count)
+                .Concat(records[own.Key].Distinct().Select(record => (int?)record.Limit(tier.Key))).Max() ?? 0
+            from reason in ByTier(own, tier, count, now)
+            select reason;
         var reasons = ByMarks(sets, now)
             .Select(one => unguarded.Contains(one.Set.Repository) ? one with { Text = one.Text + Unguarded } : one)
-            .Concat(repositories.SelectMany(one => ByTiers(sets, one, now)))
+            .Concat(byTiers)
             .OrderBy(reason => reason.Kind).ToLookup(reason => (reason.Set.Repository, reason.Set.Label));
         return [.. sets.Select(set => With(set, [.. reasons[(set.Repository, set.Label)]]))];
     }
@@ -98,22 +115,22 @@ internal static class KeptSets
 
     // Only periods with a backup count, so that nothing is lost while no backups are taken. A set from the future,
     // after a wrong clock, would otherwise hold a place for years.
-    private static IEnumerable<Reason> ByTiers(
-        IReadOnlyList<PgBackRestBackup> sets, RepositorySettings repository, DateTimeOffset now)
+    private static IEnumerable<Reason> ByTier(
+        IEnumerable<PgBackRestBackup> sets, Tier tier, int count, DateTimeOffset now)
     {
-        var fulls = sets.Where(set => set is { Type: PgBackRestBackupType.Full, IsDamaged: false }
-            && set.Repository == repository.Number);
-        return
-            from tier in s_tiers
-            let count = tier.Count(repository) ?? 0
-            where count > 0
-            from period in fulls.GroupBy(set => tier.Start(set.StoppedAt.UtcDateTime.Date))
-                .Where(period => period.Key <= now.UtcDateTime).OrderByDescending(period => period.Key).Take(count)
-            select new Reason(
-                period.MinBy(set => set.StoppedAt)!,
-                tier.Kind,
-                new DateTimeOffset(tier.Add(period.Key, count), TimeSpan.Zero),
-                tier.Name(period.Key));
+        var current = tier.Start(now.UtcDateTime.Date);
+        var periods = sets.Where(set => set is { Type: PgBackRestBackupType.Full, IsDamaged: false })
+            .GroupBy(set => tier.Start(set.StoppedAt.UtcDateTime.Date))
+            .Where(period => period.Key <= current).OrderByDescending(period => period.Key).Take(count).ToList();
+        foreach (var (period, rank) in periods.Select((period, rank) => (period, rank)))
+        {
+            // Each further period with a backup takes one place, and the current one may be the first of them.
+            var left = count - rank - (periods[0].Key == current ? 0 : 1);
+            var (until, note) = left == 0
+                ? (now, ", until the next full backup")
+                : (new DateTimeOffset(tier.Add(current, left), TimeSpan.Zero), "");
+            yield return new(period.MinBy(set => set.StoppedAt)!, tier.Kind, until, tier.Name(period.Key) + note);
+        }
     }
 
     private sealed record Reason(PgBackRestBackup Set, PgBackRestKeep Kind, DateTimeOffset? Until, string Text);
@@ -121,6 +138,7 @@ internal static class KeptSets
     // Periods are those of the calendar in UTC, and a week begins on Monday.
     private sealed record Tier(
         PgBackRestKeep Kind,
+        string Key,
         Func<RepositorySettings, int?> Count,
         Func<DateTime, DateTime> Start,
         Func<DateTime, int, DateTime> Add,

@@ -25,6 +25,8 @@ namespace ZabbixDR.Commands.Backups;
 /// <para>If a repository's retention has keep, weekly, monthly or yearly, the file gets an unlimited retention, because
 /// pgBackRest would delete kept backups. If you remove these keys again, a warning lists the backups that pgBackRest
 /// will delete, and the command needs -Force.</para>
+/// <para>Such a repository records its retention, so that an outdated topology expires nothing. If the topology
+/// shortens the retention, the command lists the backups that will be removed, and prompts.</para>
 /// <para>A copy of the old file stays beside the new one. The new file belongs to the database user and has mode 0640.
 /// A second run changes nothing.</para>
 /// <para>Repository hosts come first, because the other nodes reach the repository through them. They connect with
@@ -63,7 +65,7 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
     /// <summary>
     /// Writes the file even if a repository cannot be reached for the test (RepositoryUnproven), or if pgBackRest will
     /// then delete kept backups (KeptBackupsUnguarded). A repository that cannot be opened with its passphrase is still
-    /// refused.
+    /// refused. Also shortens the recorded retention without a prompt.
     /// </summary>
     [Parameter]
     public SwitchParameter Force { get; set; }
@@ -91,6 +93,12 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
 
         // A script may move a repository on purpose. A warning would end it if it stops at warnings.
         OfAllNodes(install => install.Moves).ForEach(move => Say(move));
+        var nodes = prepared.Where(one => one.Install is { } install && (Force || !install.LosesKeptBackups));
+        if (!await RecordRetentionAsync(nodes.Select(one => one.Install!.Node), _ => true, Force, cancellation))
+        {
+            return;
+        }
+
         foreach (var one in prepared)
         {
             try

@@ -27,7 +27,8 @@ namespace ZabbixDR.Commands.Backups;
 /// WAL is archived, no page checksum is wrong (BackupHasPageErrors), and no table or index of Zabbix's database lacks
 /// its file (BackupLacksFiles). Only then do old sets expire, according to the retention in the node's own
 /// configuration, or in the topology if the repository keeps backups beyond the retention. While the database is
-/// damaged, nothing expires, so that the last intact set stays.</para>
+/// damaged, nothing expires, so that the last intact set stays. If the topology keeps less than the repository has
+/// recorded, nothing expires either, and a warning says so. An information message names the expired sets.</para>
 /// <para>Ctrl+C stops pgBackRest on the node and releases its lock. The next backup can resume from there. If there is
 /// no set that a differential or incremental backup can build on, pgBackRest takes a full backup and warns.</para>
 /// </remarks>

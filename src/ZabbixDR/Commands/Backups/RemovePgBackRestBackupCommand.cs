@@ -22,7 +22,8 @@ namespace ZabbixDR.Commands.Backups;
 /// <para>It never removes the only full set of the database in a repository (LastFullBackup) or the last intact set
 /// (SoundBackupsNeeded). Without a label, it removes nothing while the newest set is damaged.</para>
 /// <para>It never removes a protected set, or a set that a protected one depends on (BackupKept). A weekly, monthly or
-/// yearly backup is removed only if you name it and add -Force.</para>
+/// yearly backup is removed only if you name it and add -Force. Without a label, it refuses a topology that keeps less
+/// than the repository has recorded (RetentionOutdated).</para>
 /// <para>It refuses while another pgBackRest process is working on the stanza on any node (LockHeld), or while a
 /// recovery run holds the node (RunHoldsNode).</para>
 /// </remarks>
@@ -36,7 +37,7 @@ namespace ZabbixDR.Commands.Backups;
 /// </example>
 /// <example>
 /// <code>Remove-PgBackRestBackup -Confirm:$false</code>
-/// <para>Removes what retention no longer covers, for example after you reduced it. Does not prompt.</para>
+/// <para>Removes what retention no longer covers, such as after you installed a shorter one. Does not prompt.</para>
 /// </example>
 /// <seealso cref="GetPgBackRestBackupCommand"/>
 /// <seealso cref="Recovery.GetPgRecoveryWindowCommand"/>

@@ -28,6 +28,8 @@ namespace ZabbixDR.Commands.Schedules;
 /// <para>No backup starts while a recovery run holds the node. After a backup, old ones expire according to the
 /// retention. However, nothing expires if a damaged backup would become the oldest. A scheduled backup does
 /// not estimate the free space and does not look for a second primary, unlike Invoke-PgBackRestBackup.</para>
+/// <para>A repository that keeps backups records its retention, and no job with a shorter one expires anything. If the
+/// topology shortens the retention, the command lists the backups that will be removed, and prompts.</para>
 /// <para>A warning names each older cron job that backs up the same data: in /etc/crontab, /etc/cron.d and the users'
 /// crontabs, including through a script. They stay unless you add -RetireCronJob.</para>
 /// <para>-WhatIf lists the files, and -WhatIf -Verbose also shows their content. Get-DrSchedule shows how the jobs

@@ -16,7 +16,8 @@ namespace ZabbixDR.Commands.Setup;
 /// The keys are random, and are stored in the folder secrets beside the topology file.</para>
 /// <para>An empty repository is encrypted, and keeps 4 full backups unless the topology has a retention. A repository
 /// in use keeps its backups and its passphrase. Steps that are already done are skipped, so after a failure you can
-/// correct the cause and run the command again.</para>
+/// correct the cause and run the command again. It asks once more before it shortens the retention of kept
+/// backups.</para>
 /// </remarks>
 /// <example>
 /// <code>Initialize-DrDeployment nas:/export/backup -RepositorySite external</code>
@@ -83,7 +84,11 @@ public sealed class InitializeDrDeploymentCommand : DeploymentCmdlet
             plan.Save(permit);
             await ReconnectAsync();
             var total = _steps + plan.Steps.Count;
-            plan.Steps.ToList().ForEach(step => Run(step, total, cancellation));
+            foreach (var step in plan.Steps)
+            {
+                await ShortenRetentionBeforeAsync(step, cancellation);
+                Run(step, total, cancellation);
+            }
         }
         else
         {

@@ -9,7 +9,7 @@ using ZabbixDR.Sessions;
 namespace ZabbixDR.Pipeline.Cmdlets;
 
 /// <summary>A cmdlet that works on a deployment: the one of the session, or the one in <c>-Topology</c>.</summary>
-public abstract class DeploymentCmdlet : AsyncCmdlet
+public abstract partial class DeploymentCmdlet : AsyncCmdlet
 {
     private DeploymentSession? _own;
     private DeploymentSession? _connected;

@@ -72,6 +72,14 @@ public abstract class ScheduleCmdlet : NodesCmdlet
         }
 
         WriteHostWarnings();
+
+        // Only Install-PgBackRestConfiguration gives the retention back to pgBackRest.
+        var nodes = from one in prepared where one.Schedule is { InstallsRetention: true } select one.Schedule!.Node;
+        if (!await RecordRetentionAsync(nodes, work => work.Repository.KeepsBackups, force: false, cancellation))
+        {
+            return;
+        }
+
         foreach (var one in prepared)
         {
             try

@@ -166,7 +166,7 @@ public sealed partial class ExpiryCaseTests : IDisposable
         }
 
         repository.Now = TimeOf("2027-01-20 12:00");
-        return repository;
+        return repository.Install();
     }
 
     private string StepsOf(ModelRepository repository)

@@ -1,18 +1,20 @@
 using System.Globalization;
 using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.PgBackRest.Keeping;
 using static ZabbixDR.Engine.Tests.Backups.Keeping.ModelRepository;
 
 namespace ZabbixDR.Engine.Tests.Backups.Keeping;
 
 /// <summary>
-/// Years of backups, failures, marks and interrupted expiries. The model knows every backup that was ever taken, so it
-/// also finds a set that is removed now and missed later.
+/// Years of backups, failures, marks, interrupted expiries, and sessions and jobs with older settings. The model knows
+/// every backup that was ever taken, so it also finds a set that is removed now and missed later.
 /// </summary>
 public sealed class ExpiryOverYearsTests : IDisposable
 {
     private readonly ExpirySteps _steps = new();
     private readonly List<ModelSet> _taken = [];
     private readonly Dictionary<ModelSet, DateTimeOffset> _marks = [];
+    private int _refusals;
 
     public void Dispose() => _steps.Dispose();
 
@@ -41,8 +43,15 @@ public sealed class ExpiryOverYearsTests : IDisposable
             ChangeMarks(repository, random);
             var kept = Kept(repository.Settings, now);
             var (due, before) = (repository.Due, repository.Sets.ToList());
+            if (_taken.Count > 1 && random.Next(3) == 0)
+            {
+                ExpireWithOlderSettings(repository, random, kept);
+                Assert.Empty(kept.Union(before.Except(due)).Except(repository.Sets));
+                continue;
+            }
+
             var steps = _steps.Of(repository);
-            var isInterrupted = random.Next(6) == 0;
+            var isInterrupted = _taken.Count > 1 && random.Next(6) == 0;
 
             Apply(repository, isInterrupted ? steps[..random.Next(steps.Length)] : steps);
 
@@ -57,6 +66,36 @@ public sealed class ExpiryOverYearsTests : IDisposable
         }
 
         Assert.InRange(mostKept, 5, _taken.Count / 3);
+        Assert.InRange(_refusals, 10, _taken.Count / 2);
+    }
+
+    // Each limit may be smaller or larger than the installed one. The session must still see what is kept.
+    private void ExpireWithOlderSettings(ModelRepository repository, Random random, HashSet<ModelSet> kept)
+    {
+        var installed = repository.Settings;
+        var isByDays = installed.RetentionDays is not null ^ (random.Next(6) == 0);
+        repository.Settings = installed with
+        {
+            RetentionFull = isByDays ? null : Math.Max(1, Other(installed.RetentionFull)),
+            RetentionDays = isByDays ? Math.Max(1, Other(installed.RetentionDays)) : null,
+            RetentionDiff = random.Next(4) == 0 ? random.Next(1, 4) : installed.RetentionDiff,
+            RetentionWeekly = Other(installed.RetentionWeekly),
+            RetentionMonthly = Other(installed.RetentionMonthly),
+            RetentionYearly = Other(installed.RetentionYearly),
+        };
+        var seen = repository.Read().Where(set => set.IsKept).Select(set => set.Label);
+        Assert.Empty(kept.Select(set => set.Label).Except(seen));
+
+        var steps = _steps.Of(repository);
+
+        var isRefused = steps is [ExpirySteps.Refused];
+        _refusals += isRefused ? 1 : 0;
+        var finding = BackupExpiry.OfSets(repository.Settings, repository.Read())?.Finding ?? "";
+        Assert.Equal(isRefused, finding.Contains("has recorded", StringComparison.Ordinal));
+        Apply(repository, steps);
+        repository.Settings = installed;
+
+        int Other(int? count) => random.Next(4) == 0 ? random.Next((count ?? 1) + 3) : count ?? 0;
     }
 
     private static void AssertComplete(
@@ -68,6 +107,7 @@ public sealed class ExpiryOverYearsTests : IDisposable
         var sets = repository.Read();
         Assert.Equal(recent.Select(set => set.Label), sets.Where(set => !set.IsPastRetention).Select(set => set.Label));
         Assert.Null(BackupExpiry.OfSets(repository.Settings, sets));
+        Assert.Equal([RetentionRecord.Of(repository.Settings)!], RetentionRecord.In(sets, 1));
     }
 
     // Now and then, no backup succeeds for months.
@@ -109,7 +149,7 @@ public sealed class ExpiryOverYearsTests : IDisposable
 
     private static void Apply(ModelRepository repository, string[] steps)
     {
-        foreach (var words in steps.Select(step => step.Split(' ', '=')).Where(words => words[1] == "--set"))
+        foreach (var words in steps.Select(step => step.Split([' ', '='], 6)).Where(one => one is [_, "--set", ..]))
         {
             var set = repository.Sets.Single(one => one.Label == words[2]);
             if (words[0] == "annotate")

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.PgBackRest.Keeping;
 using ZabbixDR.Engine.Schedules;
 
 namespace ZabbixDR.Engine.Tests.Backups.Keeping;
@@ -20,8 +21,12 @@ internal sealed class ExpirySteps : IDisposable
     {
         var plan = repository.Plan();
         var wal = $" --repo1-retention-archive={plan.WalOfFulls} --repo1-retention-archive-type=full";
-        string[] steps = plan.Unreadable is not null ? [Refused] :
+        var isOutdated = RetentionRecord.Exceeding(repository.Settings, plan.Sets) is not null;
+        string[] steps = plan.Unreadable is not null || isOutdated ? [Refused] :
         [
+            .. plan.ToRecord(repository.Settings) is var (holder, record)
+                ? new[] { $"annotate --set={holder.Label} --annotation=zabbixdr-retention={record.Text}" }
+                : [],
             .. plan.ToAnnotate.Select(set => $"annotate --set={set.Label} --annotation=zabbixdr-past-retention=y"),
             .. plan.ToRemove.Select(set => $"expire --set={set.Label}"),
             $"expire{(plan.WalOfFulls is null ? "" : wal)}",

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
+using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Keeping;
 using ZabbixDR.Engine.PgBackRest.Output;
@@ -14,7 +15,8 @@ internal sealed class ModelRepository(RepositorySettings settings)
 {
     private static readonly string s_recorded = Recording.Text("2.55.1", "info.json");
 
-    public RepositorySettings Settings => settings;
+    /// <summary>The settings of the session or job that works on the repository.</summary>
+    public RepositorySettings Settings { get; set; } = settings;
 
     public List<ModelSet> Sets { get; } = [];
 
@@ -40,11 +42,11 @@ internal sealed class ModelRepository(RepositorySettings settings)
         get
         {
             var fulls = Sets.Where(set => set.Prior is null).ToList();
-            var old = settings.RetentionDays is { } days
+            var old = Settings.RetentionDays is { } days
                 ? fulls.Where(set => set.Stop < Now.AddDays(-days)).SkipLast(1)
-                : fulls.SkipLast(settings.RetentionFull!.Value);
+                : fulls.SkipLast(Settings.RetentionFull!.Value);
             var due = WithDependents(old);
-            var diffs = Sets.Except(due).Where(set => set.Type != 'I').SkipLast(settings.RetentionDiff ?? int.MaxValue);
+            var diffs = Sets.Except(due).Where(set => set.Type != 'I').SkipLast(Settings.RetentionDiff ?? int.MaxValue);
             return WithDependents(due.Concat(diffs.Where(set => set.Type == 'D')));
         }
     }
@@ -86,7 +88,23 @@ internal sealed class ModelRepository(RepositorySettings settings)
     public IReadOnlyList<PgBackRestBackup> Read()
     {
         var document = InfoReader.All(new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(Info)), "node")[0];
-        return KeptSets.Describe(InfoReader.Backups(document, "node"), [settings], Now);
+        return KeptSets.Describe(InfoReader.Backups(document, "node"), [Settings], Now);
+    }
+
+    /// <summary>Records the settings, as an installation does. It may be interrupted after some sets.</summary>
+    public ModelRepository Install(int most = int.MaxValue)
+    {
+        foreach (var changed in RecordRetention.ToChange(Settings, Read()).Take(most))
+        {
+            var annotations = Sets.Single(set => set.Label == changed.Label).Annotations;
+            annotations.Remove(RetentionRecord.Key);
+            if (RetentionRecord.Of(Settings) is { } record)
+            {
+                annotations[RetentionRecord.Key] = record.Text;
+            }
+        }
+
+        return this;
     }
 
     public ExpiryPlan Plan() => new(1, Read(), ExpireReport.Read(DryRun.Split('\n')));

@@ -74,11 +74,11 @@ public sealed class KeptSetRecoveryTests(LabFixture fixture, ITestOutputHelper o
         await ConnectAsync(Fixture.TopologyWith([.. s_twoRepositories, "full: 2\n", "full: 1\n    keep: true\n"]));
         await TypeAsync("Install-PgBackRestConfiguration -Merge");
         await QueryAsync("CREATE TABLE kept AS SELECT generate_series(1, 100) n");
-        var full = await TypeAsync("(Invoke-PgBackRestBackup Full -Repository 2 -Keep 3>$null).Label");
+        var full = await TypeAsync("(Invoke-PgBackRestBackup Full -Repository 2 -Keep 3>$null 6>$null).Label");
         await QueryAsync("INSERT INTO kept SELECT generate_series(101, 200)");
         await BackRest.ArchiveWalAsync(await Lab.LeaderAsync());
         await SwitchOverAsync();
-        var incremental = await TypeAsync("(Invoke-PgBackRestBackup Incr -Repository 1 -Keep 3>$null).Label");
+        var incremental = await TypeAsync("(Invoke-PgBackRestBackup Incr -Repository 1 -Keep 3>$null 6>$null).Label");
         await QueryAsync("DELETE FROM kept");
         await SwitchOverAsync();
         await SwitchOverAsync();
