@@ -19,6 +19,7 @@ public static class ReadinessChecks
         (Layouts.Both, new RebuildPossible()),
         (Layouts.Both, new RestoreProven()),
         (Layouts.Both, new OlderProgramsPresent()),
+        (Layouts.Both, new LeftoversRemoved()),
         (Layouts.SingleServer, new UndoWithoutHistory()),
         (Layouts.Both, new LockFree()),
         (Layouts.Both, new BackupExists()),

@@ -26,7 +26,7 @@ internal static class ReadinessIds
         "etcd.peers", "service.enabled",
 
         // What is being used up.
-        "cluster.slots", "etcd.quota", "cluster.wraparound", "backup.expiry",
+        "cluster.slots", "etcd.quota", "cluster.wraparound", "backup.expiry", "recovery.leftovers",
 
         // What the next failure needs.
         "patroni.paused", "cluster.standby", "cluster.sync-standby", "zabbix.servers", "zabbix.database-path",

@@ -133,10 +133,11 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
 
     /// <summary>
     /// Writes a message that is neither an object nor a warning. The host shows it, and <c>6></c> redirects it.
+    /// A command to paste must keep its lines.
     /// </summary>
-    protected internal void Say(string text, string? source = null)
+    protected internal void Say(string text, string? source = null, bool keepsLines = false)
     {
-        var message = new HostInformationMessage { Message = Terminal.Fit(Host, text) };
+        var message = new HostInformationMessage { Message = keepsLines ? text : Terminal.Fit(Host, text) };
         WriteInformation(new InformationRecord(message, source ?? MyInvocation.MyCommand.Name) { Tags = { "PSHOST" } });
     }
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Postgres;
@@ -29,15 +30,10 @@ internal sealed record CopyPlace(
 {
     private const string Finding = "Finding a node for the copy";
 
-    // Prints the nearest existing directory, the space on its file system, and a line for each missing program.
-    private const string Script =
-        """
-        d=$1; until [ -d "$d" ]; do d=${d%/*}; d=${d:-/}; done
-        echo "$d"
-        df --block-size=1 --output=avail,size -- "$d" | tail -n 1
-        [ -x "$2/postgres" ] || echo "it has no $2/postgres"
-        command -v pgbackrest >/dev/null || echo "it has no pgbackrest"
-        """;
+    /// <summary>The shell functions that tell a dead copy from one in use.</summary>
+    public static string DeadCopies { get; } = NodeScript.Read("dead-copies.sh") + "\n";
+
+    private static readonly string s_measure = DeadCopies + NodeScript.Read("measure-place.sh");
 
     /// <summary>The folder of the node's postgresql.conf; null for its data directory.</summary>
     public string? ConfigDirectory { get; init; }
@@ -125,13 +121,15 @@ internal sealed record CopyPlace(
             return (null, $"it lacks PostgreSQL {version} ({PostgresPrograms.Advice(platform, version)})");
         }
 
-        var command = new ObservingCommand("sh", "-c", Script, "sh", wanted, bin) { User = "root" };
+        var command = new ObservingCommand("sh", "-c", s_measure, "sh", wanted, bin) { User = "root" };
         var lines = (await node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines;
-        var sizes = lines[1].Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        var free = long.Parse(sizes[0], CultureInfo.InvariantCulture);
+        var sizes = lines[1].Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(size => long.Parse(size, CultureInfo.InvariantCulture)).ToList();
+        var free = sizes[0] + sizes[2];
         var directory = lines[0].TrimEnd('/');
-        var reserve = FreeSpace.Of(long.Parse(sizes[1], CultureInfo.InvariantCulture));
-        var place = new CopyPlace(node, bin, data, directory, new FreeSpace(directory, reserve), []) { Version = version };
+        var reserve = FreeSpace.Of(sizes[1]);
+        var leaves = new FreeSpace(directory, reserve);
+        var place = new CopyPlace(node, bin, data, directory, leaves, []) { Version = version };
         if (lines is [_, _, var missing, ..])
         {
             return (place, missing);

@@ -17,7 +17,7 @@ namespace ZabbixDR.Engine.Recovery.Copy;
 /// <remarks>Each copy has the names of a drill, so that any later one removes what a power failure has left.</remarks>
 internal sealed record CopyUnit(string Id, CopyPlace Place)
 {
-    private static readonly string s_prepare = NodeScript.Read("prepare-drill.sh");
+    private static readonly string s_prepare = CopyPlace.DeadCopies + NodeScript.Read("prepare-drill.sh");
 
     // The removal takes longer the more files were restored.
     private static readonly TimeSpan s_grace = TimeSpan.FromMinutes(10);

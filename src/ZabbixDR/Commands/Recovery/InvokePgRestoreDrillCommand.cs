@@ -90,6 +90,11 @@ public sealed class InvokePgRestoreDrillCommand : TargetCopyCmdlet
         using var progress = Progress($"Restore drill on {drill.Node.Name}");
         var result = await drill.RunAsync(permit, progress, Messages(), cancellation);
         WriteObject(result);
+        if (result.PsqlCommand is { } psql)
+        {
+            Say($"To query the copy, run on {result.Node}:\n{psql}", keepsLines: true);
+        }
+
         if (!result.Passed)
         {
             WriteError(ErrorRecords.From(await drill.ExplainAsync(result, cancellation)));

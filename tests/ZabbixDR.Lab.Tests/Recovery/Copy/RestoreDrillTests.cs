@@ -195,6 +195,8 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
                 + "runuser -u postgres -- mkdir -p $left/data; mkdir -p /var/lib/zabbixdr/server-20200101T000000Z-dead "
                 + "$units/zabbixdr-20200101T000000Z-dead-drill; "
                 + "touch -d yesterday $left $left/data $units/zabbixdr-20200101T000000Z-dead-drill");
+        var named = fixture.Session.Run("Test-DrReadiness recovery.leftovers").Require().As<DrCheck>();
+        Assert.Contains(named, check => check.Finding.Contains("20200101T000000Z-dead", StringComparison.Ordinal));
 
         var drill = Assert.Single(
             fixture.Session.Run("Invoke-PgRestoreDrill -Confirm:$false").Require().As<PgRestoreDrill>());
