@@ -18,6 +18,7 @@ public static class ReadinessChecks
         (Layouts.Cluster, new FailoverPossible()),
         (Layouts.Both, new RebuildPossible()),
         (Layouts.Both, new RestoreProven()),
+        (Layouts.Both, new KeptSetsRestored()),
         (Layouts.Both, new OlderProgramsPresent()),
         (Layouts.Both, new LeftoversRemoved()),
         (Layouts.SingleServer, new UndoWithoutHistory()),

@@ -14,6 +14,13 @@ try {
         restore-drill {
             Invoke-PgRestoreDrill
             Invoke-PgRestoreDrill -Latest -Skip Amcheck, Checksums
+
+            # A failure of this job stands for the recent backups. The check recovery.kept-drill reports a kept one.
+            try { Invoke-PgRestoreDrill -NextKeptSet }
+            catch {
+                if ($_.FullyQualifiedErrorId -notlike 'RestoreDrillFailed*') { throw }
+                "WARNING: $_"
+            }
         }
         readiness {
             $summary = Test-DrReadiness -Summary

@@ -15,7 +15,7 @@ internal static class ReadinessIds
         "repository.shared", "cluster.checksum-failures", "backup.page-errors", "cluster.collation",
         "backup.keep-guard", "backup.connections",
         "stanza.status", "archiver.status", "stanza.wal", "archiver.room", "backup.label", "backup.exists",
-        "backup.due", "backup.full-age", "backup.age", "recovery.window", "schedule.verify",
+        "backup.due", "backup.full-age", "backup.age", "recovery.window", "schedule.verify", "recovery.kept-drill",
         "backup.login", "repository.location",
 
         // What Zabbix is for.

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Evidence.Report;
+using ZabbixDR.Engine.Recovery.Copy.Drill;
 using static ZabbixDR.Engine.Tests.Evidence.ReportExample;
 
 namespace ZabbixDR.Engine.Tests.Evidence;
@@ -91,6 +92,19 @@ public sealed partial class ReportTests
 
         Assert.Equal([new PgTimeRange(Now.AddDays(-1), Now)], WindowsSection.Gaps([Window(-5, -1), left, stray], Now));
         Assert.Empty(WindowsSection.Gaps([Window(-5, -1) with { IsCurrent = true }, left], Now));
+    }
+
+    [Fact]
+    public void A_kept_set_shows_its_last_restore_and_a_later_failure()
+    {
+        var passed = new ProvenRestore("kept", "its end", Now.AddDays(-9), TimeSpan.Zero) { Repository = 1 };
+        var failed = passed with { StartedAt = Now.AddDays(-1), FailedChecks = ["drill.restore"] };
+        var facts = Passing with { Backups = [Kept(), Backup(14)] };
+
+        var text = Text(facts with { OfKeptSets = new([("a", passed), ("b", failed)], []) });
+
+        Assert.Contains("Its own end only 2026-03-13 09:30:00 ✕ Last drill failed", text, StringComparison.Ordinal);
+        Assert.Contains("Its own end only No record", Text(facts), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -35,6 +35,9 @@ public sealed class MajorUpgradeTests(LabFixture fixture, ITestOutputHelper outp
         await ExpectAsync("(Test-DrReadiness recovery.drill).Finding", "earlier database");
         await ExpectErrorAsync($"Restore-PgPointInTime '{before:O}' -WhatIf", "before a major upgrade");
         await ExpectAsync($"$null = {Drill}; (Test-DrReadiness recovery.drill).Status", "Pass");
+        const string Earlier = "Get-PgBackRestBackup | Where-Object IsOfEarlierDatabase | Select-Object -First 1";
+        await ExpectAsync($"({Earlier} | Invoke-PgRestoreDrill).Passed", "True");
+        await ExpectAsync("(Test-DrReadiness recovery.drill).Status", "Pass");
         await ExpectNoFailureAsync("Test-DrReadiness");
         await RecoverAsync(primary);
 

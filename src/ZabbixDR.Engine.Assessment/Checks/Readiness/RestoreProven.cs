@@ -44,7 +44,8 @@ internal sealed class RestoreProven : Check<DrillRecords>
         if (last is null)
         {
             var finding = drills.Count == 0
-                ? "no node has a record of a drill; a rebuilt node loses its records"
+                ? "no node has a record of a drill of the recent backups; old kept backups do not count, and a "
+                    + "rebuilt node loses its records"
                 : "all drills restored an earlier database, such as one from before a major upgrade";
             return Verdict.Warn(null, expected, "none", finding, Remedy);
         }

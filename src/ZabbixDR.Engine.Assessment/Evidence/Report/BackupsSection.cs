@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Recovery.Copy.Drill;
+
 namespace ZabbixDR.Engine.Evidence.Report;
 
 /// <summary>Size and duration of the backups over time, and the kept ones.</summary>
@@ -32,15 +34,25 @@ internal static class BackupsSection
             <span class="key part"></span>differential or incremental</p>
             {Html.Table(["Backup", "Type", "Repository", "Ended", "Took", "Stored", "Database"], newest.Select(Row))}
             {Html.If(facts.Backups.Count > MostListed, $"<p>The newest {MostListed} of {facts.Backups.Count}.</p>")}
-            {Kept([.. facts.Backups.Where(set => set.IsKept || set.IsPastRetention)])}
+            {Kept([.. facts.Backups.Where(set => set.IsKept || set.IsPastRetention)], facts)}
             """;
     }
 
-    private static Html? Kept(List<PgBackRestBackup> sets)
+    private static Html? Kept(List<PgBackRestBackup> sets, ReportFacts facts)
     {
-        var rows = sets.OrderByDescending(set => set.StoppedAt).Select(KeptRow);
-        var table = Html.Table(["Kept backup", "Repository", "Ended", "Kept until", "Why", "Restores to"], rows);
+        var rows = sets.OrderByDescending(set => set.StoppedAt)
+            .Select(Html[] (set) => [.. KeptRow(set), Restored(facts.OfKeptSets.Of(set), facts.At)]);
+        var table = Html.Table(
+            ["Kept backup", "Repository", "Ended", "Kept until", "Why", "Restores to", "Last restored"], rows);
         return Html.If(sets.Count > 0, table);
+    }
+
+    private static Html Restored(DrillRecords drills, DateTimeOffset now)
+    {
+        var none = drills.Failures.Count == 0 ? "No record" : "Unknown";
+        var passed = drills.PassedAt(null) is { } time ? Html.Of($"{time}") : Html.Whole(none);
+        var hasFailed = drills.Newest(null, now).Drill?.FailedChecks is not null;
+        return $"{passed} {Html.If(hasFailed, Tone.Bad.Tag("Last drill failed"))}";
     }
 
     private static Html[] KeptRow(PgBackRestBackup set) =>

@@ -30,6 +30,8 @@ internal sealed record ReportFacts(DrTopology Topology, DateTimeOffset At, IRead
 
     public IReadOnlyList<(string Node, ProvenRestore Drill)> Drills { get; init; } = [];
 
+    public DrillRecords OfKeptSets { get; init; } = new([], []);
+
     /// <summary>The system identifier of the running database; null if it is not known.</summary>
     public string? Database { get; init; }
 
@@ -47,13 +49,14 @@ internal sealed record ReportFacts(DrTopology Topology, DateTimeOffset At, IRead
         var deployment = context.Deployment;
         var state = context.StateAsync(StateParts.All, cancellation);
         var drills = DrillRecords.ReadAsync(deployment, cancellation);
+        var kept = KeptDrills.ReadAsync(deployment, cancellation);
         var runs = KnownRuns.ReadAsync(deployment, cancellation);
         var status = DrException.TryAsync(
             () => ReadStatus.OfAsync(deployment, state, deployment.Limits().Longer, cancellation));
         var objectives = DrException.TryAsync(async () => ReadObjectives.Judge(
             await ObjectiveFacts.OfAsync(deployment, state, drills, runs, cancellation).ConfigureAwait(false)));
         var listing = DrException.TryAsync(() => WindowsAsync(context, cancellation));
-        await Task.WhenAll(status, objectives, listing, drills, runs).ConfigureAwait(false);
+        await Task.WhenAll(status, objectives, listing, drills, kept, runs).ConfigureAwait(false);
         var (windows, unlisted) = await listing.ConfigureAwait(false);
         var (found, drillsUnread) = await drills.ConfigureAwait(false);
         var (histories, runsUnread) = await runs.ConfigureAwait(false);
@@ -66,6 +69,7 @@ internal sealed record ReportFacts(DrTopology Topology, DateTimeOffset At, IRead
             Backups = windows?.Backups ?? [],
             RepositoriesUnread = Reasons(windows?.Failures ?? [unlisted!]),
             Drills = found,
+            OfKeptSets = await kept.ConfigureAwait(false),
             Database = read is null ? null : DrillRecords.DatabaseOf(read),
             DrillsUnread = Reasons(drillsUnread),
             Runs = [.. histories.Select(run => run.Describe()).OrderByDescending(run => run.StartedAt)],

@@ -11,9 +11,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// </summary>
 /// <remarks>
 /// <para>Use it on a schedule. Without a target, it picks a random backup set and a random time, so that scheduled
-/// drills test all of them over time. A kept set that is past the retention is drilled only if you name it. That drill
-/// recovers only to the end of the set, and does not count for Test-DrReadiness. The same holds for a set from before
-/// a major upgrade, which needs the programs of its own version of PostgreSQL on the node.</para>
+/// drills test all of them over time. A kept set that is past the retention, or from before a major upgrade, needs its
+/// name or -NextKeptSet. It recovers only to its own end, with the programs of its own version.</para>
 /// <para>It restores the set with pgBackRest into a directory of its own. It starts PostgreSQL there without a network
 /// and with archiving off, and replays archived WAL to the target. PostgreSQL's log must say that it stopped there.
 /// Then it runs the acceptance test of a real recovery: with -Latest the replay must have reached the last archived
@@ -76,13 +75,19 @@ public sealed class InvokePgRestoreDrillCommand : TargetCopyCmdlet
     [Parameter]
     public SwitchParameter Keep { get; set; }
 
+    /// <summary>Recovers the kept set that has waited longest, to its own end. Without any, it does nothing.</summary>
+    [Parameter(Mandatory = true, ParameterSetName = "Kept")]
+    public SwitchParameter NextKeptSet { get; set; }
+
     /// <inheritdoc/>
     protected override async Task ProcessTargetAsync(CancellationToken cancellation)
     {
-        var point = ParameterSetName == "Chance" ? null : GivenPoint();
+        var point = ParameterSetName is "Chance" or "Kept" ? null : GivenPoint();
         var request = CopyOf(new DrillRequest { Skipped = Skip, Keep = Keep }, point);
-        var drill = await RunDrill.PrepareAsync(Deployment, request, cancellation);
-        if (AskToChange(drill.Question) is not { } permit)
+        var drill = NextKeptSet
+            ? await RunDrill.PrepareNextKeptAsync(Deployment, request, Messages(), cancellation)
+            : await RunDrill.PrepareAsync(Deployment, request, cancellation);
+        if (drill is null || AskToChange(drill.Question) is not { } permit)
         {
             return;
         }

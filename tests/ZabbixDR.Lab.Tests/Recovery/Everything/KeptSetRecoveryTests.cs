@@ -25,9 +25,12 @@ public sealed class KeptSetRecoveryTests(LabFixture fixture, ITestOutputHelper o
     {
         var (full, incremental) = await KeepAndPassAsync();
         var pipeFull = $"Get-PgBackRestBackup -Label {full}";
+        await OnServersAsync("rm -f /var/lib/zabbixdr/*drill-zabbix-cluster.json");
 
         await ExpectAsync($"({pipeFull} | Invoke-PgRestoreDrill -Skip Amcheck, Checksums).Passed", "True");
         await ExpectAsync($"(Invoke-PgRestoreDrill -BackupSet {incremental} -Skip Amcheck, Checksums).Passed", "True");
+        await ExpectAsync("(Invoke-PgRestoreDrill -NextKeptSet -Skip Amcheck, Checksums).Passed", "True");
+        await ExpectAsync("(Test-DrReadiness recovery.kept-drill).Finding", "3 of 3 kept backups have passed");
         await OnServersAsync("test ! -e /var/lib/zabbixdr/drill-zabbix-cluster.json");
         await TypeAsync($"{pipeFull} | Restore-PgTable kept -NewName of_full");
         await TypeAsync($"Restore-PgTable kept -NewName of_incremental -Immediate -BackupSet {incremental}");

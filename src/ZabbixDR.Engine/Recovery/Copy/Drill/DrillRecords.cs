@@ -22,6 +22,9 @@ internal sealed record DrillRecords(
         Found.OrderBy(one => one.Drill.FailedChecks is null && ClockSkew.IsInFuture(one.Drill.StartedAt, now))
             .ThenByDescending(one => one.Drill.StartedAt).FirstOrDefault(one => one.Drill.IsOf(database));
 
+    /// <summary>The drills of one kept set.</summary>
+    public DrillRecords Of(PgBackRestBackup set) => new([.. Found.Where(one => one.Drill.Restored(set))], Failures);
+
     /// <summary>The start of a database's last drill that passed.</summary>
     public DateTimeOffset? PassedAt(string? database) => Found.Select(one => one.Drill)
         .Where(drill => drill.FailedChecks is null && drill.IsOf(database))
@@ -62,7 +65,7 @@ internal sealed record DrillRecords(
         JoinAsync(NodesOf(deployment).Where(isAsked).Select(node => deadline.AskAsync(
             node.Name, "Reading the last restore drill", stop => OfNodeAsync(deployment, node, stop))));
 
-    private static async Task<DrillRecords> JoinAsync(IEnumerable<Task<Fact<DrillRecords>>> readings)
+    public static async Task<DrillRecords> JoinAsync(IEnumerable<Task<Fact<DrillRecords>>> readings)
     {
         var nodes = await Task.WhenAll(readings).ConfigureAwait(false);
         return new(

@@ -10,4 +10,7 @@ public sealed record DrillRequest : CopyRequest
 
     /// <summary>Whether to keep the recovered instance running.</summary>
     public bool Keep { get; init; }
+
+    /// <summary>Whether the set was chosen as a kept one. The drill then counts only for that set.</summary>
+    internal bool IsInTurn { get; init; }
 }

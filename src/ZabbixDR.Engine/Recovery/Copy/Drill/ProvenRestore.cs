@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
@@ -36,8 +37,16 @@ internal sealed record ProvenRestore(string Set, string Target, DateTimeOffset S
     /// <summary>The advice after a failure.</summary>
     public string? Remedy { get; init; }
 
+    /// <summary>The repository of the set; null except in <see cref="KeptDrills"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Repository { get; init; }
+
     private const UnixFileMode Mode =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+
+    public static FileAttributesOnNode Attributes { get; } = new("root", "root", Mode);
+
+    public bool Restored(PgBackRestBackup set) => (Repository, Set) == (set.Repository, set.Label);
 
     /// <summary>Whether the drill restored this database. Null stands for one that is not known.</summary>
     public bool IsOf(string? database)
@@ -85,20 +94,22 @@ internal sealed record ProvenRestore(string Set, string Target, DateTimeOffset S
     public Task WriteAsync(DeploymentSession deployment, IChangingNode node, CancellationToken cancellation)
     {
         var content = JsonSerializer.SerializeToUtf8Bytes(this);
-        var attributes = new FileAttributesOnNode("root", "root", Mode);
-        return NodeFiles.WriteAsync(node, PathOf(deployment, FailedChecks is null), content, attributes, cancellation);
+        return NodeFiles.WriteAsync(node, PathOf(deployment, FailedChecks is null), content, Attributes, cancellation);
     }
 
     /// <summary>Reads the last one that passed on a node, or that failed; null if there was none.</summary>
     /// <exception cref="DrException"><c>ProvenRestoreUnreadable</c>, and those of <see cref="NodeFiles"/>.</exception>
-    public static async Task<ProvenRestore?> ReadAsync(
-        DeploymentSession deployment, INode node, CancellationToken cancellation, bool passed = true)
+    public static Task<ProvenRestore?> ReadAsync(
+        DeploymentSession deployment, INode node, CancellationToken cancellation, bool passed = true) =>
+        ReadFileAsync<ProvenRestore>(node, PathOf(deployment, passed), cancellation);
+
+    public static async Task<T?> ReadFileAsync<T>(INode node, string path, CancellationToken cancellation)
+        where T : class
     {
-        var path = PathOf(deployment, passed);
         var text = await NodeFiles.ReadTextAsync(node, path, cancellation, user: null).ConfigureAwait(false);
         try
         {
-            return text is null ? null : JsonSerializer.Deserialize<ProvenRestore>(text);
+            return text is null ? null : JsonSerializer.Deserialize<T>(text);
         }
         catch (JsonException error)
         {

@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
@@ -27,6 +28,7 @@ public sealed class RunDrill
     private readonly DrillScript _script;
     private readonly DrillEstimate _estimate;
     private readonly INode? _primary;
+    private readonly IReadOnlyList<PgBackRestBackup> _sets;
     private ErrorCause? _cause;
     private readonly IReadOnlyList<string> _unreadRepositories;
 
@@ -35,6 +37,7 @@ public sealed class RunDrill
         _deployment = deployment;
         _script = script;
         _primary = windows.Read.Cluster.Primary?.Node;
+        _sets = windows.Backups;
         _estimate = DrillEstimate.Of(windows);
         _unreadRepositories = [.. windows.Failures.Select(failure => failure.Message)];
     }
@@ -85,6 +88,36 @@ public sealed class RunDrill
                 : null,
         };
         return new RunDrill(deployment, script, windows);
+    }
+
+    /// <summary>
+    /// Prepares a drill of the kept set that has waited longest, to its own end. A set that cannot be drilled now, as
+    /// without its programs, is passed over with a warning. Returns null if no set is left.
+    /// </summary>
+    /// <exception cref="DrException">Those of <see cref="ReadRecoveryWindows"/>, <c>RunHoldsNode</c>.</exception>
+    public static async Task<RunDrill?> PrepareNextKeptAsync(
+        DeploymentSession deployment, DrillRequest request, IProgress<OperationMessage>? messages,
+        CancellationToken cancellation)
+    {
+        var windows = await ReadRecoveryWindows.RunAsync(
+            deployment, request.Repository, ReadRepositories.DefaultTimeLimit, cancellation).ConfigureAwait(false);
+        var records = await KeptDrills.ReadAsync(deployment, cancellation).ConfigureAwait(false);
+        var end = new RecoveryTarget(RecoveryTargetKind.Immediate, null, IsExclusive: false);
+        var sets = windows.Backups.Where(set => set.Label == (request.Set ?? set.Label));
+        foreach (var set in KeptDrills.InTurn(sets, records))
+        {
+            try
+            {
+                var own = request with { Set = set.Label, Repository = set.Repository, Target = end, IsInTurn = true };
+                return await PrepareAsync(deployment, own, cancellation).ConfigureAwait(false);
+            }
+            catch (DrException refusal) when (refusal.Kind == DrErrorKind.Precondition)
+            {
+                Warn(messages, $"The kept backup {set.Label} is not drilled. {refusal.Message}");
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Runs the drill.</summary>
@@ -216,7 +249,8 @@ public sealed class RunDrill
     private async Task MarkDamageAsync(
         ChangePermit permit, IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        if (_cause is not DamagedData { Files: [_, ..] files })
+        // A marked set is no longer kept for its week, month or year. It would expire, with all its intact tables.
+        if (_cause is not DamagedData { Files: [_, ..] files } || _script.Path.Set.IsPastRetention)
         {
             return;
         }
@@ -241,28 +275,35 @@ public sealed class RunDrill
         IProgress<OperationMessage>? messages,
         CancellationToken cancellation)
     {
-        // Readiness asks whether the recent backups restore. An old kept set says nothing about them.
-        if (_script.Path.Set.IsPastRetention || _script.Path.Set.IsOfEarlierDatabase)
-        {
-            return;
-        }
+        var set = _script.Path.Set;
+        var (database, drill) = (set.SystemIdentifier, ProvenRestore.Of(result, set.SystemIdentifier));
 
         // A drill may skip pg_amcheck. It must not clear the warning about a damaged index.
-        var database = _script.Path.Set.SystemIdentifier;
         var skipsChecksums = _script.Request.Skipped.Contains(PgDrillSubject.Checksums);
-        var open = DrillRecords.Omitted(result.Checks, skipsChecksums, _deployment.Topology.Postgres!.Version);
-        if (open.Count > 0)
-        {
-            using var deadline = new Deadline(ReadDeployment.DefaultTimeLimit, cancellation);
-            var before = await DrillRecords.ReadAsync(_deployment, _ => true, deadline).ConfigureAwait(false);
-            open = before.FailedAmong(open, database);
-        }
-
+        var open = DrillRecords.Omitted(result.Checks, skipsChecksums, PostgresPrograms.VersionOf(set));
         try
         {
-            if (ProvenRestore.Of(result, database).Keeping(open) is { } record)
+            // Readiness asks whether the recent backups restore. An old kept set says nothing about them.
+            if (!set.IsPastRetention && !set.IsOfEarlierDatabase && !_script.Request.IsInTurn)
             {
-                await record.WriteAsync(_deployment, node, cancellation).ConfigureAwait(false);
+                using var deadline = new Deadline(ReadDeployment.DefaultTimeLimit, cancellation);
+                var before = await DrillRecords.ReadAsync(_deployment, _ => open.Count > 0, deadline)
+                    .ConfigureAwait(false);
+                if (drill.Keeping(before.FailedAmong(open, database)) is { } record)
+                {
+                    await record.WriteAsync(_deployment, node, cancellation).ConfigureAwait(false);
+                }
+            }
+
+            // A failure on the way to a later target may be one of the WAL, which is not kept with the set.
+            if (set.IsKept && (result.Passed || _script.Target.Kind == RecoveryTargetKind.Immediate))
+            {
+                var before = await KeptDrills.ReadAsync(_deployment, cancellation).ConfigureAwait(false);
+                if (drill.Keeping(before.Of(set).FailedAmong(open, database)) is { } record)
+                {
+                    record = record with { Repository = set.Repository };
+                    await KeptDrills.AddAsync(_deployment, node, record, _sets, cancellation).ConfigureAwait(false);
+                }
             }
         }
         catch (DrException failure)
