@@ -131,6 +131,7 @@ internal sealed record DrillReport(DrillScript Script, CopyOutput Output, UnitRe
         };
         return Check(PgDrillSubject.Zabbix, status, finding) with
         {
+            ProgramError = Data is { Damage: null, Errors: [var error, ..] } ? error : null,
             Remediation = Data?.Damage switch
             {
                 null => null,

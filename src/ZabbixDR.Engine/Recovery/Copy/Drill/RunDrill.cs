@@ -209,7 +209,6 @@ public sealed class RunDrill
                 + "primary, and Test-DrReadiness cluster.collation. REINDEX the damaged indexes, and take a full "
                 + "backup. If the primary is undamaged, compare glibc and ICU there and on the drill's node.",
             [{ Remediation: { } remedy }, ..] => remedy,
-            [{ Id: "drill.zabbix" } data, ..] => RemedyFor(data.Finding),
             _ => RemedyFor(ProgramErrorOf(checks)),
         };
 
