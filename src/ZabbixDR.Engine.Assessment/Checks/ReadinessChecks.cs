@@ -33,6 +33,7 @@ public static class ReadinessChecks
         (Layouts.Both, new BackupPageErrors()),
         (Layouts.Both, new KeptBackupGuard()),
         (Layouts.Both, new BackupExpiry()),
+        (Layouts.Both, new KeptBackupsPresent()),
         (Layouts.Both, new PageChecksums()),
         (Layouts.Both, new ChecksumFailures()),
         (Layouts.Both, new StanzaState()),

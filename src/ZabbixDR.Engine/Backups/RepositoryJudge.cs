@@ -52,8 +52,7 @@ internal sealed class RepositoryJudge(
     public bool HasPrimary { get; init; } = true;
 
     /// <summary>Whether WAL is missing after a set within the retention. retention-archive may explain that.</summary>
-    public bool HasGap => _archives.SelectMany(one => one.Spans.Find())
-        .Any(span => span is { Hole: not null, IsPastRetention: false });
+    public bool HasGap => _archives.SelectMany(one => one.Spans.WithGaps()).Any(span => !span.IsPastRetention);
 
     private string TakeFull => HasPrimary ? TakeFullNow : RecoverFirst;
 
@@ -66,7 +65,8 @@ internal sealed class RepositoryJudge(
         var (sets, segments) = (content.Backups.Count, content.Archives.Sum(archive => archive.Segments.Count));
         var expired = RetentionExpiry.WithExpiredWal(content.Backups, retentions ?? []).ToList();
         var holes = _archives.SelectMany(one => Holes(one.Archive, one.Spans, expired));
-        var wal = WithoutArchive().Concat(holes).Concat(Breaks()).Concat(OnlyPastRetention()).Concat(Late());
+        var wal = WithoutArchive().Concat(holes).Concat(WithoutHistory(expired)).Concat(Breaks())
+            .Concat(OnlyPastRetention()).Concat(Late());
         var intended = expired.MaxBy(set => set.StoppedAt) is { } last
             ? $"; the WAL after {last.Label}{(expired.Count > 1 ? " and earlier sets" : "")} has expired"
             : "";
@@ -90,6 +90,12 @@ internal sealed class RepositoryJudge(
             }),
             .. report.Manifests.Select(manifest => DamagedManifest(manifest.Key, manifest.Value)),
             .. report.Files.Select(Damaged),
+            .. report is { HasError: true, Stanza: [], Files: [] } && report.Manifests.All(one => one.Value)
+                ? [Check(ContentId, CheckStatus.Fail, "pgBackRest's verify reports an error") with
+                {
+                    Remediation = "Run pgbackrest verify --verbose --log-level-console=detail, and read its log.",
+                }]
+                : Array.Empty<PgBackRestRepositoryCheck>(),
         ],
         $"{report.BackupFiles} files of sets and {report.Wal} WAL segments are unchanged since they were written");
 
@@ -216,6 +222,21 @@ internal sealed class RepositoryJudge(
             Remediation = TakeFull,
         };
 
+    // pgBackRest expires only the history files of timelines before that of the oldest set with WAL.
+    private IEnumerable<PgBackRestRepositoryCheck> WithoutHistory(List<PgBackRestBackup> withExpiredWal) =>
+        from one in _archives
+        let oldest = one.Spans.Backups.Except(withExpiredWal).Min(set => set.Timeline)
+        from timeline in one.Archive.Segments.Keys.Select(segment => segment.Timeline).Except(one.Archive.Histories)
+        where timeline > oldest
+        select Check(WalId, CheckStatus.Fail, $"{timeline:X8}.history is missing") with
+        {
+            File = $"archive/{stanza}/{one.Archive.Id}/{timeline:X8}.history",
+            Files = 1,
+            State = PgBackRestFileState.Lost,
+            Consequence = $"A recovery from a set of an earlier timeline cannot reach timeline {timeline}.",
+            Remediation = TakeFull,
+        };
+
     // Nothing can close a break, and no storage is at fault. So one that a later backup follows is no finding.
     private IEnumerable<PgBackRestRepositoryCheck> Breaks() =>
         from one in _archives
@@ -248,7 +269,7 @@ internal sealed class RepositoryJudge(
         WalArchive archive, RecoverySpans spans, List<PgBackRestBackup> withExpiredWal)
     {
         var missing = new SortedSet<WalSegment>(spans.Backups.SelectMany(spans.MissingFor));
-        var broken = spans.Find().Where(span => span.Hole is { } hole && !archive.Breaks.ContainsKey(hole)
+        var broken = spans.WithGaps().Where(span => !archive.Breaks.ContainsKey(span.Hole!.Value)
             && !(span.Backups[^1].IsPastRetention ? span.IsPastRetention : span.Backups.All(withExpiredWal.Contains)));
         foreach (var span in broken)
         {

@@ -161,6 +161,9 @@ internal static partial class PgBackRestErrors
             .Advising(remedy == MountAgain ? [RepairCmdlets.Dismount, RepairCmdlets.Mount] : []).OfProgram(message);
     }
 
+    public static bool IsOfPassphrase(DrException failure) =>
+        failure is { Kind: DrErrorKind.Authentication, ProgramError: { } error } && IsUndeciphered(error);
+
     /// <error>A repository did not answer in time, while another one did.</error>
     public static DrException RepositoryLate(string node, string stanza, int repository, TimeSpan waited) =>
         DrException.Of(

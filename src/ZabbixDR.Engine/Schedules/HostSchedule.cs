@@ -1,4 +1,5 @@
 using System.Text;
+using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
@@ -125,6 +126,11 @@ public sealed class HostSchedule
         else
         {
             await ApplyOnNodeAsync(permit, cancellation).ConfigureAwait(false);
+        }
+
+        if (!_host.IsManagement && _files.Any(file => file.Text is not null))
+        {
+            await RecordKeptSets.RunAsync(_deployment, permit, cancellation).ConfigureAwait(false);
         }
 
         var now = await ReadSchedules.OfHostAsync(_deployment, _host, cancellation).ConfigureAwait(false);

@@ -62,6 +62,7 @@ internal sealed class JobPrograms(DeploymentSession deployment)
         var stanza = ShellQuoting.Quote([deployment.Topology.PgBackRest.Stanza]);
         var database = ShellQuoting.Quote([deployment.Topology.Postgres!.Database]);
         var functions = $"configuration={configuration} stanza={stanza} database={database}\n"
+            + $"faults_program={ShellQuoting.Quote([NodeScript.Read("repository-faults.awk")])}\n"
             + $"missing_key={SetDamage.Key}\n{MissingFiles.Function}\n{NodeScript.Read("backup-jobs.sh")}\n";
         if (RepositoryHost.ReachedBy(deployment.Topology, host.Node.Definition).Any(one => one.KeepsBackups))
         {
@@ -97,7 +98,8 @@ internal sealed class JobPrograms(DeploymentSession deployment)
                 lines.Add(PrimaryOnly);
             }
 
-            lines.Add(job == DrScheduledJob.Verify ? Verify(node, repository) : BackUp(node, repository, job));
+            var work = job == DrScheduledJob.Verify ? Verify(node, repository) : BackUp(node, repository, job);
+            lines.Add(repository.Mount is null ? work : $"{Mounted(repository)} && {work}");
         }
 
         lines.Add("return \"$failed\"");
@@ -140,16 +142,21 @@ internal sealed class JobPrograms(DeploymentSession deployment)
             : $"keeps_nothing {repository.Number} && {AsUser(commands.Expire(plain))}";
         var manifest = AsUser(commands.ReadManifest(repository.Number, "@label@"));
         var catalog = repository.Host is null ? AsUser(MissingFiles.ListCatalog(deployment.Topology.Postgres!)) : "";
-        var backUp = ShellQuoting.Quote(
-            ["back_up", AsUser(commands.Backup(request)), info, expire, dryRun, manifest, catalog, annotate]);
-        return repository.Mount is null ? backUp : $"{Mounted(repository)} && {backUp}";
+        var backup = AsUser(commands.Backup(request));
+        var keeping = repository.KeepsBackups ? $"{repository.Number}" : "";
+        return ShellQuoting.Quote(["back_up", backup, info, expire, dryRun, manifest, catalog, annotate, keeping]);
+    }
+
+    private string Verify(INode node, RepositorySettings repository)
+    {
+        var (commands, number) = (deployment.PgBackRest.On(node), repository.Number);
+        var verify = AsUser(deployment.PgBackRest.VerifyCommand(node, number));
+        var files = ShellQuoting.Quote(["as_user", commands.User, .. commands.OnFiles(number)]);
+        return ShellQuoting.Quote(["verify", verify, AsUser(commands.Info(number)), files, $"{number}"]);
     }
 
     private static string Mounted(RepositorySettings repository) =>
         ShellQuoting.Quote(["mounted", RepositoryGuard.DirectoryOf(repository), FileSystemOf(repository)]);
-
-    private string Verify(INode node, RepositorySettings repository) =>
-        ShellQuoting.Quote(["verify", AsUser(deployment.PgBackRest.VerifyCommand(node, repository.Number))]);
 
     // The type and the source, as a pattern of the shell.
     private static string FileSystemOf(RepositorySettings repository) => repository.Type == RepositoryType.Nfs

@@ -1,6 +1,6 @@
 # shellcheck shell=dash disable=SC2034,SC2154
 # What the jobs of pgBackRest need. Commands are given as text for the shell.
-failed=0 verified=0
+failed=0
 
 # Only the running primary takes backups. It is asked itself, so that they go on after a failover.
 primary_only() {
@@ -73,13 +73,16 @@ back_up() {
     '') failed=1 && echo "ERROR: the new backup cannot be read. Nothing was expired." && return ;;
     esac
     has_all_files "$info" "$5" "$6" "$7" || { failed=1 && return; }
+    # Any full backup may become a weekly, monthly or yearly one. The last argument is a repository that keeps those.
+    stop=$(printf '%s\n' "$info" | grep -oE '"stop":[0-9]+' | tail -n 1)
+    case ${8:+$label} in *F) record_set "$8" "$label" "${stop#*:} - -" ;; esac
     case $order in
     'false ' | 'true false ') ;;
     *) oldest_kept_is_valid "$4" "$info" || {
         echo "Nothing was expired: a damaged backup must not become the oldest one." && return
     } ;;
     esac
-    [ "$(expire_auto)" = n ] || eval "$3" || failed=1
+    [ "$(option expire-auto backup)" = n ] || eval "$3" || failed=1
 }
 
 # A job from before the repository kept backups must not let pgBackRest remove them. Reads the info of back_up.
@@ -123,25 +126,65 @@ oldest_kept_is_valid() {
         sed -n '/^"error"/{N;s/\n/ /p;}' | grep -vF -e "$expired" | head -n 1 | grep -qv '^"error":true'
 }
 
-# Prints expire-auto from the section that pgBackRest's backup prefers.
-expire_auto() {
+# Takes an option and a command of pgBackRest. Prints the value from the section that the command prefers.
+option() {
     # shellcheck disable=SC2086
-    grep -hsE '^[[:blank:]]*(\[|expire-auto)' $configuration | tr -d ' \t\r' | awk -F = -v stanza="$stanza" '
+    grep -hsE "^[[:blank:]]*(\[|${1}[[:blank:]]*=)" $configuration | tr -d ' \t\r' |
+        awk -F = -v stanza="$stanza" -v of="$2" '
         /^\[/ { section = $0; next }
         { value[section] = $2 }
         END {
-            split("[global] [global:backup] [" stanza "] [" stanza ":backup]", sections, " ")
+            split("[global] [global:" of "] [" stanza "] [" stanza ":" of "]", sections, " ")
             for (i = 1; i <= 4; i++) if (sections[i] in value) found = value[sections[i]]
             print found
         }'
 }
 
-# verify ends with 0 also when files are missing or damaged. Only its report tells.
+# Appends a fact about a set to the record that KeptRecord.cs reads. Takes the repository, the label and the fact.
+record_set() {
+    echo "1 $(date +%s) $1 $2 set $3" >>"$folder/kept-$stanza"
+}
+
+# Takes the commands for info and for the files of a repository, and its number.
+repository_faults() {
+    if ! { info=$(eval "$1") && archive=$(eval "$2 --recurse repo-ls archive/\"\$stanza\"") &&
+        manifests=$(eval "$2 --recurse --filter=backup.manifest repo-ls backup/\"\$stanza\""); }; then
+        echo "ERROR: its files cannot be listed." && return
+    fi
+    wal_type=$(option "repo$3-retention-archive-type" expire) wal_sets=$(option "repo$3-retention-archive" expire)
+    [ "$wal_type" != diff ] || wal_sets=${wal_sets:-$(option "repo$3-retention-diff" expire)}
+    members='"(archive|lsn)":[{]"start":"[^"]*","stop":"[^"]*"|"database":[{]"id":[0-9]+|"error":true|"system-id":'
+    members=$members'|"(label|zabbixdr-[a-z-]+)":"[0-9FDI_-]*|[0-9][}],"type":"[a-z]+"'
+    {
+        printf '%s\n' "$info" | grep -aoE "$members" | sed 's/^/info /'
+        printf '%s\n' "$manifests" | sed 's/^/backup /'
+        printf '%s\n' "$archive" | sed 's/^/archive /'
+        for file in $(printf '%s\n' "$archive" | grep -E '^[0-9.-]+/[0-9A-F]{8}[.]history$'); do
+            eval "$2 repo-get archive/\"\$stanza\"/$file" | awk -v file="${file%.history}" '
+                BEGIN { sub("/", " ", file) } { print "history", file, $0 }'
+        done
+    } | awk -v wal_sets="$wal_sets" -v wal_type="$wal_type" "$faults_program" || echo "ERROR: awk failed."
+}
+
+# verify ends with 0 also when files are missing or damaged. Its status ignores missing WAL and missing sets.
+# Takes the command for verify, and the arguments of repository_faults.
 verify() {
-    eval "$1"
-    verified=$((verified + 1))
-    if [ "$(grep -c 'status: ok' "$log")" != "$verified" ]; then
+    if ! eval "$2" | grep -qE '"key":[0-9]+,"status":[{]"code":[02],'; then
         failed=1
-        echo "ERROR: pgBackRest's verify found missing or damaged files. Test-PgBackRestRepository -Full lists them."
+        echo "ERROR: repository $4 cannot be read, or has no stanza. Check that its storage is mounted," \
+            "and its passphrase. Test-PgBackRestRepository shows the cause."
+        return
+    fi
+    first=$(($(wc -l <"$log") + 1))
+    eval "$1"
+    # A backup or an expiry between the listings looks like a fault, but not twice.
+    faults=$(repository_faults "$2" "$3" "$4")
+    [ -z "$faults" ] || faults=$(repository_faults "$2" "$3" "$4")
+    [ -z "$faults" ] || printf '%s\n' "$faults"
+    statuses=$(tail -n "+$first" "$log" | grep -oE 'status: (ok|error|invalid|manifest missing)' | sort -u)
+    if [ -n "$faults" ] || [ "$statuses" != 'status: ok' ]; then
+        failed=1
+        fault=$(printf '%s\n' "${faults:-ERROR: verify has not found every file intact.}" | head -n 1)
+        echo "ERROR: repository $4:${fault#ERROR:} Test-PgBackRestRepository -Full lists all faults."
     fi
 }

@@ -27,6 +27,8 @@ expire_unkept() {
     while steps=$(plan_expiry "$1" "$(date +%s)" "$report" "$(eval "$2")"); do
         step=$(printf '%s\n' "$steps" | head -n 1)
         [ "$step" != "$last_step" ] || { echo "ERROR: pgBackRest's $step had no effect." && return 1; }
+        repository=${1%%,*}
+        case $step in 'expire --set='*F) record_set "${repository#repo=}" "${step#*=}" expired ;; esac
         case $step in
         annotate*) eval "$5 ${step#annotate}" || return 1 ;;
         *) run_expire "$4 ${step#expire}" || return 1 ;;

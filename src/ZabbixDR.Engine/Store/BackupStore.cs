@@ -36,11 +36,15 @@ public abstract class BackupStore<T>(NodeSet nodes, IReadOnlyList<string> copies
     /// <param name="verify">Whether to verify the files, if their kind allows that where they are stored.</param>
     /// <param name="cancellation">Ends the wait.</param>
     public Task<(IReadOnlyList<T> Files, IReadOnlyList<DrException> Failures)> ListAsync(
-        bool verify, CancellationToken cancellation) => ListAsync(verify ? int.MaxValue : 0, cancellation);
+        bool verify, CancellationToken cancellation) => ListAsync(verify ? int.MaxValue : 0, here: true, cancellation);
+
+    /// <summary>Lists the files on the nodes and in the repositories. It opens none.</summary>
+    internal Task<(IReadOnlyList<T> Files, IReadOnlyList<DrException> Failures)> ListCopiesAsync(
+        CancellationToken cancellation) => ListAsync(0, here: false, cancellation);
 
     // To verify a file of a repository is to download it, so that ends once enough valid ones are found.
     private async Task<(IReadOnlyList<T> Files, IReadOnlyList<DrException> Failures)> ListAsync(
-        int valid, CancellationToken cancellation)
+        int valid, bool here, CancellationToken cancellation)
     {
         var verify = valid > 0;
         var stored = InEachRepositoryAsync(place => ListInAsync(place, valid, cancellation));
@@ -54,7 +58,7 @@ public abstract class BackupStore<T>(NodeSet nodes, IReadOnlyList<string> copies
             failures.AddRange(failure is null ? [] : [failure]);
         }
 
-        files.AddRange(await ListHereAsync(verify, failures.Add, cancellation).ConfigureAwait(false));
+        files.AddRange(here ? await ListHereAsync(verify, failures.Add, cancellation).ConfigureAwait(false) : []);
         return (StoredBackups.NewestFirst(files), failures);
     }
 
@@ -111,7 +115,7 @@ public abstract class BackupStore<T>(NodeSet nodes, IReadOnlyList<string> copies
     public async Task<RetentionResult<T>> ChooseAsync(
         IEnumerable<T>? asked, DateTimeOffset? before, int? keepLast, CancellationToken cancellation)
     {
-        var (kept, unread) = await ListAsync(keepLast ?? 1, cancellation).ConfigureAwait(false);
+        var (kept, unread) = await ListAsync(keepLast ?? 1, here: true, cancellation).ConfigureAwait(false);
         var reached = asked?.Where(file => file.Node is null || unread.All(one => one.Node != file.Node)).ToList();
         var rules = await RetentionAsync(kept, cancellation).ConfigureAwait(false);
         var chosen = await rules.ChooseAsync(kept, reached, before, keepLast, cancellation).ConfigureAwait(false);

@@ -13,7 +13,7 @@ internal static class ReadinessIds
         // What loses data.
         "topology.current",
         "repository.shared", "cluster.checksum-failures", "backup.page-errors", "cluster.collation",
-        "backup.keep-guard", "backup.connections",
+        "backup.keep-guard", "backup.kept", "backup.connections",
         "stanza.status", "archiver.status", "stanza.wal", "archiver.room", "backup.label", "backup.exists",
         "backup.due", "backup.full-age", "backup.age", "recovery.window", "schedule.verify", "recovery.kept-drill",
         "backup.login", "repository.location",

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
@@ -17,6 +18,8 @@ namespace ZabbixDR.Engine.Tests.Schedules;
 public sealed class JobProgramTests : IDisposable
 {
     private const string KeepsBackups = "repository: { type: posix, path: /r, retention: { full: 2, keep: true } }";
+    private const string EmptyStanza =
+        """case $* in *' info') exec echo '"key":1,"status":{"code":2,' ;; *repo-ls*) exit ;; esac""";
 
     private readonly StandInPrograms _programs = new();
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("zabbixdr-jobs-");
@@ -265,7 +268,7 @@ public sealed class JobProgramTests : IDisposable
     [InlineData("nothing", 1)]
     public async Task Verify_fails_on_its_report_and_not_on_its_exit_code(string report, int code)
     {
-        _programs.Add("pgbackrest", $"echo 'P00   INFO: stanza: zabbix-cluster'; echo '      {report}'");
+        _programs.Add("pgbackrest", $"{EmptyStanza}; echo 'P00   INFO: stanza: zabbix-cluster'; echo '  {report}'");
 
         Assert.Equal(code, await RunAsync("verify"));
     }
@@ -275,7 +278,7 @@ public sealed class JobProgramTests : IDisposable
     {
         File.WriteAllText(InFolder("read"), JobRun.Script);
         var read = $"sh {InFolder("read")} {InFolder("schedule/lab-verify")} | tr -d '\\0' >{InFolder("seen")}";
-        _programs.Add("pgbackrest", $"{read}; echo 'status: error'");
+        _programs.Add("pgbackrest", $"{EmptyStanza}; {read}; echo 'status: error'");
 
         await RunAsync("verify");
         Assert.Equal(CheckStatus.Pass, WhileItRan());
@@ -299,6 +302,22 @@ public sealed class JobProgramTests : IDisposable
             Assert.Equal(DrScheduleResult.Running, run.Result);
             return ScheduledJobRuns.Evaluate([job], unread: null, DateTimeOffset.UtcNow)[0].Status;
         }
+    }
+
+    [Fact]
+    public async Task A_job_records_its_full_backup_and_the_full_backups_that_it_expires()
+    {
+        var repository = SetKeeping("F2027-01-01 F2027-01-08 F2027-01-15");
+        var (old, made) = (repository.Sets[0], repository.Sets[2]);
+        var file = InFolder("kept-zabbix-cluster");
+        File.WriteAllText(file, $"1 1 1 {old.Label} set {old.Stop.ToUnixTimeSeconds()} - -\n");
+        repository.Sets.Remove(old);
+        File.WriteAllText(InFolder("info.1"), repository.Info);
+
+        Assert.Equal(0, await RunAsync(settings: KeepsBackups));
+
+        var recorded = Assert.Single(new KeptRecord(File.ReadAllText(file)).Sets);
+        Assert.Equal((1, made.Label, made.Stop), (recorded.Repository, recorded.Label, recorded.StoppedAt));
     }
 
     [Fact]

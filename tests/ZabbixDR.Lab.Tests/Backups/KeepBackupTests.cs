@@ -9,7 +9,7 @@ public sealed class KeepBackupTests(LabFixture fixture, ITestOutputHelper output
 {
     private const string Stanza = "--stanza=zabbix-cluster";
     private const string Reason = "it's \"before\" the $upgrade; ü=1";
-    private const string Checks = "Test-DrReadiness backup.keep-guard, backup.expiry";
+    private const string Checks = "Test-DrReadiness backup.keep-guard, backup.expiry, backup.kept";
     private static readonly string[] s_keeping = ["full: 2", "full: 1\n    keep: true"];
     private readonly LabPgBackRest _pgBackRest = new(fixture.Lab);
 
@@ -23,6 +23,7 @@ public sealed class KeepBackupTests(LabFixture fixture, ITestOutputHelper output
 
         await KeepAndReleaseAsync(Lab.TopologyFile);
         await OutdateAndShortenAsync();
+        await LoseAndAcceptAsync();
     }
 
     [ProgramFact("micromamba", "pwsh")]
@@ -88,6 +89,23 @@ public sealed class KeepBackupTests(LabFixture fixture, ITestOutputHelper output
         await ExpectAsync("Install-DrSchedule pg-site*", $"removes with the next backup: {yearly} (now kept");
         await TypeAsync("Start-DrSchedule pg-siteA DiffBackup");
         Assert.DoesNotContain(yearly, await LabelsAsync());
+        await ExpectNoFailureAsync(Checks);
+    }
+
+    private async Task LoseAndAcceptAsync()
+    {
+        const string Finding = "(Test-DrReadiness backup.kept | Where-Object Status -eq Fail).Finding";
+        var label = await TypeAsync("(Invoke-PgBackRestBackup Diff -Keep 6>$null).Label");
+        await _pgBackRest.RunAsync("pg-siteA", Stanza, "--recurse", "repo-rm", $"backup/zabbix-cluster/{label}");
+        await ExpectAsync(Finding, $"{label} in repository 1 (protected) has lost its folder");
+        await ExpectErrorAsync("Start-DrSchedule pg-siteA Verify", $"{label} has lost its folder");
+
+        await TypeAsync("Start-DrSchedule pg-siteA DiffBackup");
+        Assert.DoesNotContain(label, await LabelsAsync());
+        await TypeAsync($"Unprotect-PgBackRestBackup {label} -AcceptLoss -WhatIf");
+        await ExpectAsync(Finding, $"{label} in repository 1 (protected) is gone");
+
+        await TypeAsync($"Unprotect-PgBackRestBackup {label} -Repository 1 -AcceptLoss");
         await ExpectNoFailureAsync(Checks);
     }
 

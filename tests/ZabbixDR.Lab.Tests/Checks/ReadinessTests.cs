@@ -435,6 +435,7 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
         {
             var checks = Run("backup.*, stanza.*, archiver.*", topology)
                 .Where(check => check.Id is not ("backup.connections" or "backup.keep-guard" or "backup.expiry"))
+                .Where(check => check.Id != "backup.kept")
                 .ToList();
 
             string[] ids = ["backup.exists", "backup.age", "backup.page-errors", "stanza.status", "archiver.room"];

@@ -37,7 +37,7 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
     ];
 
     // These need that profile too. The record of an earlier release lacks them, which must not stop a gate.
-    private static readonly string[] s_optional = ["zabbix.alerts", "zabbix.items"];
+    private static readonly string[] s_optional = ["zabbix.alerts", "zabbix.items", "backup.kept"];
 
     // The profile Observe does these itself, unless etcd refuses it.
     private static readonly string[] s_ofEtcd =

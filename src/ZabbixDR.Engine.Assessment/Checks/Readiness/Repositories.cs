@@ -62,6 +62,13 @@ internal static class Repositories
         const string Damaged = "See backup.page-errors.";
         const string Remedy = "Run Invoke-PgBackRestBackup -Type Full. "
             + "After a major upgrade, run Initialize-PgBackRestStanza -Upgrade first.";
+
+        // A backup cannot work without the stanza, and a new stanza would hide storage that is only not mounted.
+        if (state.Backups.Value is { Repositories: [], Failures: [var missing, ..] })
+        {
+            return Verdict.Fail(null, expected, "none", missing.Finding, missing.Remedy ?? Remedy);
+        }
+
         var sets = state.Backups.Value?.BackupsOf(Database(state)).ToList() ?? [];
         var hasDamaged = sets.Exists(set => set is { IsDamaged: true, IsPastRetention: false });
         var (finding, remedy) = (hasDamaged, sets.Exists(set => set.IsPastRetention)) switch

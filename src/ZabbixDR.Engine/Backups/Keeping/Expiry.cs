@@ -105,6 +105,7 @@ internal sealed record Expiry(ExpireRequest Request, ExpireReport Report, Expiry
         CancellationToken cancellation)
     {
         var work = client.WorkOn(node);
+        await KeptRecord.NoteExpiryAsync(client.On(node), node, Sets, cancellation).ConfigureAwait(false);
         foreach (var (set, values) in Annotations)
         {
             await work.AnnotateAsync(set, values, cancellation).ConfigureAwait(false);

@@ -95,6 +95,16 @@ internal static class ArchiveSeal
         return new CryptoStream(file, aes.CreateDecryptor(), CryptoStreamMode.Read);
     }
 
+    /// <summary>Whether a key decrypts the first block of a sealed archive to the header of gzip.</summary>
+    public static async Task<bool> KeyFitsAsync(FileStream file, Secret key, CancellationToken cancellation)
+    {
+        var start = new byte[SaltLength + BlockLength];
+        file.Position = LineLength + 8;
+        await file.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellation).ConfigureAwait(false);
+        using var aes = Cipher(key, start[..SaltLength]);
+        return aes.DecryptCbc(start[SaltLength..], aes.IV, PaddingMode.None) is [0x1f, 0x8b, 0x08, ..];
+    }
+
     private static byte[] Line(byte[] proof) =>
         Encoding.ASCII.GetBytes($"{Mark}{Convert.ToHexString(proof).ToLowerInvariant()}\n");
 

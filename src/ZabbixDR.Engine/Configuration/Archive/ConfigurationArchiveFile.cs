@@ -36,6 +36,17 @@ internal static class ConfigurationArchiveFile
         return new GZipStream(archive ?? throw ConfigurationArchiveChanged(name), CompressionMode.Decompress);
     }
 
+    /// <summary>Whether an archive is not encrypted, or is encrypted with this key. Reads only its beginning.</summary>
+    public static Task<bool> KeyFitsAsync(string path, Secret? key, CancellationToken stop) =>
+        OpenAsync(path, async file =>
+        {
+            await using (file.ConfigureAwait(false))
+            {
+                return !ArchiveName.IsSealed(path)
+                    || (key is not null && await ArchiveSeal.KeyFitsAsync(file, key, stop).ConfigureAwait(false));
+            }
+        });
+
     /// <summary>The status of an archive that cannot be opened.</summary>
     public static DrConfigurationBackupStatus StatusOf(DrException failure) => failure switch
     {

@@ -28,6 +28,9 @@ internal sealed partial record VerifyReport
     /// <summary>Whether verify completed and logged a status.</summary>
     public required bool IsComplete { get; init; }
 
+    /// <summary>Whether that status is an error, as it also is for a duplicate WAL segment.</summary>
+    public bool HasError { get; init; }
+
     /// <summary>Runs verify and reads its log.</summary>
     /// <exception cref="DrException">
     /// <c>VerifyBroke</c>, those of <see cref="PgBackRestErrors.From"/> and of <see cref="INode"/>.
@@ -63,7 +66,7 @@ internal sealed partial record VerifyReport
         var files = new List<BadFile>();
         var manifests = new Dictionary<string, bool>(StringComparer.Ordinal);
         var stanza = new List<string>();
-        var (wal, backupFiles, isComplete) = (0L, 0L, false);
+        var (wal, backupFiles, isComplete, hasError) = (0L, 0L, false, false);
         foreach (var line in lines)
         {
             var text = ConsoleLine.Read(line)?.Text ?? line.Trim();
@@ -94,6 +97,7 @@ internal sealed partial record VerifyReport
             }
 
             isComplete |= text.StartsWith("status: ", StringComparison.Ordinal);
+            hasError |= text == "status: error";
         }
 
         return new VerifyReport
@@ -104,6 +108,7 @@ internal sealed partial record VerifyReport
             Wal = wal,
             BackupFiles = backupFiles,
             IsComplete = isComplete,
+            HasError = hasError,
         };
     }
 

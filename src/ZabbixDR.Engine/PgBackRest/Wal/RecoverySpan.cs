@@ -15,10 +15,13 @@ internal sealed record RecoverySpan(
 
     /// <summary>
     /// Whether the retention has passed all sets, so that the WAL after them is meant to be gone. A recovery from such
-    /// a set begins a later timeline, whose WAL stays until the retention has passed it too.
+    /// a set begins a later timeline, whose WAL stays until the retention has passed it too. After a major
+    /// upgrade, that happens without a later set of the same database.
     /// </summary>
     public bool IsPastRetention => Backups.All(backup => backup.IsPastRetention)
-        && (Last.Timeline == Backups[^1].Timeline || (RetainedFrom is { } first && Hole?.CompareTo(first) < 0));
+        && (Last.Timeline == Backups[^1].Timeline || (RetainedFrom is { } first
+            ? Hole?.CompareTo(first) < 0
+            : Hole is not null && Backups[^1].IsOfEarlierDatabase));
 
     /// <summary>
     /// The first time at which a set had certainly ended. pgBackRest records whole seconds, rounded down (backupTime in

@@ -54,6 +54,14 @@ internal sealed class RecoverySpans
         ];
     }
 
+    /// <summary>The spans that end at a gap, also one in the segment in which a timeline branched off.</summary>
+    public IEnumerable<RecoverySpan> WithGaps()
+    {
+        var usable = _backups.FindAll(backup => IsConsistent(backup, _archive.Segments.ContainsKey));
+        return _archive.Ways.Values.SelectMany(way => Along(way, usable, _archive.Segments.ContainsKey))
+            .Where(span => span.Hole is not null);
+    }
+
     /// <summary>The missing segments that a set needs to be consistent.</summary>
     public IEnumerable<WalSegment> MissingFor(PgBackRestBackup backup)
     {

@@ -131,6 +131,8 @@ public sealed class InvokePgBackRestBackupCommand : DeploymentCmdlet
         }
 
         using var progress = Progress($"Backing up {backup.Stanza} on {backup.Node.Name}");
-        WriteObject(await backup.RunAsync(permit, progress, Messages(), cancellation));
+        var set = await backup.RunAsync(permit, progress, Messages(), cancellation);
+        await RecordKeptSetsAsync(permit, cancellation);
+        WriteObject(set);
     }
 }

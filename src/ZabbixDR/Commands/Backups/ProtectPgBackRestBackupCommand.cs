@@ -72,7 +72,9 @@ public sealed class ProtectPgBackRestBackupCommand : BackupMarkCmdlet
         }
         else if (AskToChange(change.Target, change.Action) is { } permit)
         {
-            WriteObject(await change.RunAsync(permit, cancellation));
+            var set = await change.RunAsync(permit, cancellation);
+            await RecordKeptSetsAsync(permit, cancellation);
+            WriteObject(set);
         }
     }
 }

@@ -17,6 +17,10 @@ namespace ZabbixDR.Commands.Backups;
 /// <code>Get-PgBackRestBackup | Where-Object KeepReason -like '*upgrade*' | Unprotect-PgBackRestBackup</code>
 /// <para>Removes the protection of the sets that were kept for an upgrade, and prompts before each one.</para>
 /// </example>
+/// <example>
+/// <code>Unprotect-PgBackRestBackup 20260314-024512F -AcceptLoss</code>
+/// <para>Acknowledges the loss that Test-DrReadiness reports for this set.</para>
+/// </example>
 /// <seealso cref="ProtectPgBackRestBackupCommand"/>
 /// <seealso cref="RemovePgBackRestBackupCommand"/>
 [Cmdlet(
@@ -25,6 +29,30 @@ namespace ZabbixDR.Commands.Backups;
 [OutputType(typeof(PgBackRestBackup))]
 public sealed class UnprotectPgBackRestBackupCommand : BackupMarkCmdlet
 {
+    /// <summary>
+    /// Accepts that a kept set, its WAL or its configuration archive is lost, so that the check backup.kept stops
+    /// reporting it. It also applies to weekly, monthly and yearly backups. It changes no mark, and returns nothing.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter AcceptLoss { get; set; }
+
+    /// <inheritdoc/>
+    protected override async Task HandleAsync(string label, int? repository, CancellationToken cancellation)
+    {
+        if (!AcceptLoss)
+        {
+            await base.HandleAsync(label, repository, cancellation);
+        }
+        else if (await AcceptKeptLoss.FindAsync(Deployment, label, repository, cancellation) is not { } loss)
+        {
+            SayLast($"{label} has no loss to accept.");
+        }
+        else if (AskToChange(label, loss.Action) is { } permit)
+        {
+            (await loss.RunAsync(permit, cancellation)).ToList().ForEach(SayLast);
+        }
+    }
+
     /// <inheritdoc/>
     protected override async Task ChangeAsync(ProtectBackup change, CancellationToken cancellation)
     {
@@ -38,6 +66,7 @@ public sealed class UnprotectPgBackRestBackupCommand : BackupMarkCmdlet
             }
 
             set = await change.RunAsync(permit, cancellation);
+            await RecordKeptSetsAsync(permit, cancellation);
         }
         else
         {

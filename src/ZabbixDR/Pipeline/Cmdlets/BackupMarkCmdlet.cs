@@ -58,8 +58,7 @@ public abstract class BackupMarkCmdlet : DeploymentCmdlet
         {
             try
             {
-                var change = await ProtectBackup.FindAsync(Deployment, label, repository, Timeout, cancellation);
-                await ChangeAsync(change, cancellation);
+                await HandleAsync(label, repository, cancellation);
             }
             catch (DrException failure)
                 when (failure.Kind is not (DrErrorKind.Precondition or DrErrorKind.InvalidInput))
@@ -69,6 +68,11 @@ public abstract class BackupMarkCmdlet : DeploymentCmdlet
         }
     }
 
-    /// <summary>Handles one set.</summary>
+    /// <summary>Finds one set, and changes it.</summary>
+    protected virtual async Task HandleAsync(string label, int? repository, CancellationToken cancellation) =>
+        await ChangeAsync(
+            await ProtectBackup.FindAsync(Deployment, label, repository, Timeout, cancellation), cancellation);
+
+    /// <summary>Changes one set.</summary>
     protected abstract Task ChangeAsync(ProtectBackup change, CancellationToken cancellation);
 }

@@ -2,7 +2,9 @@ using System.Collections;
 using System.Management.Automation;
 using System.Runtime.CompilerServices;
 using ZabbixDR.Engine;
+using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Pipeline.Parameters;
 using ZabbixDR.Sessions;
 
@@ -82,6 +84,15 @@ public abstract partial class DeploymentCmdlet : AsyncCmdlet
         {
             _isArchiveOutdated = true;
             SayLast($"The configuration archive does not include this change. {advice}");
+        }
+    }
+
+    /// <summary>Updates the nodes' record of kept backups. A node that is down gets it from a later command.</summary>
+    private protected async Task RecordKeptSetsAsync(ChangePermit permit, CancellationToken cancellation)
+    {
+        foreach (var failure in await RecordKeptSets.RunAsync(Deployment, permit, cancellation))
+        {
+            SayLast($"The record of kept backups was not updated everywhere. {failure.Message}");
         }
     }
 

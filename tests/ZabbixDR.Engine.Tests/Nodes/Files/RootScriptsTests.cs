@@ -49,6 +49,7 @@ public sealed partial class RootScriptsTests
         ["unit-start.sh"] = "/var/lib/zabbixdr is root's",
         ["UnitForget.cs"] = "/var/lib/zabbixdr is root's",
         ["SharedNode.cs"] = "/var/lib/zabbixdr is root's",
+        ["KeptRecord.cs"] = "/var/lib/zabbixdr is root's",
         ["LockAdvice.cs"] = "/var/lib/zabbixdr is root's",
         ["scheduled-jobs.sh"] = "/var/lib/zabbixdr is root's",
         ["backup-jobs.sh"] = "/var/lib/zabbixdr is root's",

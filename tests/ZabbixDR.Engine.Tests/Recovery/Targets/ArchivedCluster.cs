@@ -226,6 +226,8 @@ internal sealed class ArchivedCluster
         return Task.FromResult<IReadOnlyList<WalCommit>>(_wal[wanted]);
     }
 
+    public RepositoryContent Content() => Content(1, _lost);
+
     private RepositoryContent Content(int repository, IReadOnlyCollection<WalSegment> lost)
     {
         var segments = _wal.Where(pair => !lost.Contains(pair.Key)).ToDictionary(
