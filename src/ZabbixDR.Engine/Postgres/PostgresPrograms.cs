@@ -29,10 +29,10 @@ internal static class PostgresPrograms
         var packaged = layout.PostgresBinDirectory(version);
         var (before, after) = Around(postgres.BinDirectory ?? "", postgres.Version) ?? Around(packaged, version)!.Value;
 
-        // Not as root: PostgreSQL's user may own these programs. Those who only monitor cannot become that user.
+        // Not as root: PostgreSQL's user may own these programs.
         var find = new ObservingCommand("sh", "-c", Script, "sh", $"{version}", before, after, packaged)
         {
-            User = postgres.MonitorUser is null ? postgres.User : null,
+            User = postgres.User,
             Title = $"the search for the programs of PostgreSQL {version}",
         };
         return (await node.RunAsync(find, cancellation).ConfigureAwait(false)).Lines is [var bin] ? bin : null;

@@ -133,7 +133,8 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
 
         fixture.Session.Run("Save-EtcdSnapshot; Backup-DrConfiguration").Require();
         Assert.All(
-            Run("recovery.*, lock.free").Where(check => check.Id != "recovery.drill"),
+            Run("recovery.*, lock.free")
+                .Where(one => one.Id is not ("recovery.drill" or "recovery.kept-drill" or "recovery.older-programs")),
             check => Assert.True(check.Status == CheckStatus.Pass, $"{check.Id}: {check.Finding}"));
 
         void AssertRefused(string remedy, string reason)

@@ -27,9 +27,7 @@ internal sealed class LeftoversRemoved : NodeCheck<IReadOnlyList<string>>
         "Looks beside the data directory for the copies of dead drills, and for data that a recovery or a major "
         + $"upgrade left more than {GraceDays} days ago.";
 
-    public override string? NotApplicable(DrTopology topology) => topology.Postgres?.MonitorUser is null
-        ? Sections.MissingPgBackRest(topology)
-        : "the profile Observe cannot read the folders of the data";
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
 
     public override DrCheck Evaluate(DrTopologyNode node, IReadOnlyList<string> facts, CheckThresholds limits)
     {
