@@ -22,6 +22,10 @@ public sealed class RecordRetention
     /// <summary>The change, and the backups that it gives up, for the confirmation prompt.</summary>
     public string Text { get; private init; } = "";
 
+    /// <summary>What it means that a command which does not write pgbackrest.conf leaves the record.</summary>
+    public string StillKeeping => $"Repository {Repository.Number} keeps backups, and the topology's retention lacks "
+        + $"keep, so the jobs will expire nothing there. {KeepErrors.RecordRemedy}";
+
     /// <summary>Whether the topology keeps less than the repository has recorded.</summary>
     public bool Shortens { get; private init; }
 

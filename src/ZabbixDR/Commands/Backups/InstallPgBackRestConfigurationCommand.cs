@@ -65,7 +65,7 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
     /// <summary>
     /// Writes the file even if a repository cannot be reached for the test (RepositoryUnproven), or if pgBackRest will
     /// then delete kept backups (KeptBackupsUnguarded). A repository that cannot be opened with its passphrase is still
-    /// refused. Also shortens the recorded retention without a prompt.
+    /// refused. It also turns keeping off without a prompt.
     /// </summary>
     [Parameter]
     public SwitchParameter Force { get; set; }

@@ -11,7 +11,7 @@ public abstract partial class DeploymentCmdlet
     /// <summary>Asks for each change of a record, and makes it. False if the user declines a shorter one.</summary>
     /// <param name="nodes">The nodes whose repositories are meant.</param>
     /// <param name="isChosen">Whether the command makes a change.</param>
-    /// <param name="force">True to ask no more for a shorter retention than for other changes.</param>
+    /// <param name="force">True to turn keeping off without a prompt.</param>
     /// <param name="cancellation">Ends the wait.</param>
     private protected async Task<bool> RecordRetentionAsync(
         IEnumerable<INode> nodes, Predicate<RecordRetention> isChosen, bool force, CancellationToken cancellation)
@@ -26,8 +26,9 @@ public abstract partial class DeploymentCmdlet
                     continue;
                 }
 
+                var isForced = force && !repository.KeepsBackups;
                 var permit = work.Shortens
-                    ? AskToLose(work.Text, "Shorten it? Answer no if the topology is outdated.", work.Title, force)
+                    ? AskToLose(work.Text, "Shorten it? Answer no if the topology is outdated.", work.Title, isForced)
                     : AskToChange(work.Text, "Record it?", work.Title);
                 if (permit is not null)
                 {

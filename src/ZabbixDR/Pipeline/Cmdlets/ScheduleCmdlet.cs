@@ -1,6 +1,7 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine;
+using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Schedules;
 using ZabbixDR.Pipeline.Parameters;
@@ -72,10 +73,8 @@ public abstract class ScheduleCmdlet : NodesCmdlet
         }
 
         WriteHostWarnings();
-
-        // Only Install-PgBackRestConfiguration gives the retention back to pgBackRest.
         var nodes = from one in prepared where one.Schedule is { InstallsRetention: true } select one.Schedule!.Node;
-        if (!await RecordRetentionAsync(nodes, work => work.Repository.KeepsBackups, force: false, cancellation))
+        if (!await RecordRetentionAsync(nodes, IsRecordedWithJobs, force: false, cancellation))
         {
             return;
         }
@@ -93,6 +92,17 @@ public abstract class ScheduleCmdlet : NodesCmdlet
         }
 
         await FinishAsync(hosts, cancellation);
+
+        // Only Install-PgBackRestConfiguration gives the retention back to pgBackRest.
+        bool IsRecordedWithJobs(RecordRetention work)
+        {
+            if (!work.Repository.KeepsBackups)
+            {
+                SayLast(work.StillKeeping);
+            }
+
+            return work.Repository.KeepsBackups;
+        }
     }
 
     /// <summary>Returns the schedule to work on. Runs for all hosts before the first one is changed.</summary>
