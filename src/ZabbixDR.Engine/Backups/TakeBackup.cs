@@ -250,7 +250,7 @@ public sealed class TakeBackup
             }
             catch (DrException failure) when (failure.Id == nameof(KeepErrors.RetentionOutdated))
             {
-                messages?.Report(new(true, $"Nothing was expired: {failure.Finding}. {KeepErrors.RecordRemedy}"));
+                messages?.Report(new(IsWarning: true, $"The backup is complete. {failure.Message}"));
             }
             catch (DrException failure)
             {
