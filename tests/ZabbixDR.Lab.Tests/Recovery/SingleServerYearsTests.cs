@@ -3,17 +3,74 @@ namespace ZabbixDR.Lab.Tests;
 /// <summary>A single server keeps a backup through a major upgrade, and goes back to it.</summary>
 public sealed class SingleServerYearsTests(LabFixture fixture) : SingleServerRebuildChain(fixture)
 {
+    private const string Marks = "SELECT string_agg(mark, ',' ORDER BY mark) FROM marks";
+
+    private string Runbook => Path.Combine(Path.GetDirectoryName(TopologyFile)!, "runbook");
+
     [ProgramFact("micromamba")]
     [Trait("Category", "Campaign")]
-    [Trait(TestMethod.MinutesTrait, "5")]
+    [Trait(TestMethod.MinutesTrait, "10")]
     public async Task A_kept_backup_outlives_a_major_upgrade_and_the_server_goes_back_to_it()
     {
+        var (kept, rows) = await KeepBackupAsync();
+        var oldTopology = await File.ReadAllTextAsync(TopologyFile);
+        await UpgradeAsync();
+        Expire(kept);
+        await GoBackAsync(kept, rows, oldTopology);
+    }
+
+    // The recovery leaves a second timeline in the old archive, whose number the way back must not use again.
+    private async Task<(string Label, int Rows)> KeepBackupAsync()
+    {
         await AdoptServerAsync();
+        ChangeTopology(text => text.Replace("{ full: 4 }", "{ full: 2, keep: true }")
+            + $"\nreadiness:\n  runbook: {Runbook}\n");
+        Run($"Install-PgBackRestConfiguration -Merge; Backup-DrConfiguration; Export-DrRunbook {Runbook}");
+        await QueryAsync("CREATE TABLE marks AS SELECT 'kept' AS mark");
+        var rows = Rows.Count;
+        var kept = Assert.Single(Run("Invoke-PgBackRestBackup Full -Keep").As<PgBackRestBackup>());
+        await QueryAsync("INSERT INTO marks VALUES ('later')");
+        Run("Restore-PgPointInTime -Latest; Get-PgKeptData | Remove-PgKeptData");
+        await RequireServiceAsync();
+        RequireNoFailure("Test-DrReadiness");
+        return (kept.Label, rows);
+    }
+
+    private async Task UpgradeAsync()
+    {
         var upgrade = new MajorUpgrade(Lab);
         await upgrade.UpgradeSingleServerAsync();
         ChangeTopology(upgrade.OfSingleServer);
-        Run("Initialize-PgBackRestStanza -Upgrade; Invoke-PgBackRestBackup Full; Backup-DrConfiguration");
+        Run("Install-PgBackRestConfiguration -Merge; Initialize-PgBackRestStanza -Upgrade; Backup-DrConfiguration");
+        Run("Invoke-PgBackRestBackup Full; Invoke-PgRestoreDrill");
+        Run($"Export-DrRunbook {Runbook} -Force");
         await RequireServiceAsync();
         RequireNoFailure("Test-DrReadiness");
     }
+
+    private void Expire(string kept)
+    {
+        Run("Invoke-PgBackRestBackup Full; Invoke-PgBackRestBackup Full");
+
+        Assert.Equal([kept], Sets().Where(set => set.IsOfEarlierDatabase).Select(set => set.Label));
+        RequireNoFailure("Test-DrReadiness");
+    }
+
+    private async Task GoBackAsync(string kept, int rows, string oldTopology)
+    {
+        var (rebuild, newer) = ($"Restore-DrCluster -Immediate -BackupSet {kept}", Sets().Select(set => set.Label));
+        await ShellAsync($"systemctl mask --now postgresql@{MajorUpgrade.Version}-main");
+        ChangeTopology(_ => oldTopology);
+
+        var run = Run(rebuild).As<DrRun>()[^1];
+
+        await RequireServiceAsync(lostAfter: rows);
+        Assert.Equal("kept", await QueryAsync(Marks));
+        Assert.Equal("3", await QueryAsync("SELECT timeline_id FROM pg_control_checkpoint()"));
+        await ArchiveWalAsync();
+        Assert.Equal(newer, Sets().SkipLast(1).Select(set => set.Label));
+        Assert.Equal(run.Id, Sets()[^1].Annotations["zabbixdr-run"]);
+    }
+
+    private List<PgBackRestBackup> Sets() => [.. Run("Get-PgBackRestBackup").As<PgBackRestBackup>()];
 }

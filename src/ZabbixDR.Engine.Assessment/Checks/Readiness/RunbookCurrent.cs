@@ -1,9 +1,11 @@
+using System.Net;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
-/// <summary>The runbook that Export-DrRunbook has written is complete, and has the nodes of the topology.</summary>
+/// <summary>The runbook that Export-DrRunbook has written is complete, and agrees with the topology.</summary>
 internal sealed class RunbookCurrent : Check<string?>
 {
     private const string Expected = "complete, with every node";
@@ -13,7 +15,7 @@ internal sealed class RunbookCurrent : Check<string?>
     public override string Title => "The recovery procedures are documented for these nodes";
 
     public override string Tries =>
-        "Reads the runbook on the management host, and compares its nodes with the topology.";
+        "Reads the runbook on the management host, and compares its nodes and PostgreSQL's programs with the topology.";
 
     public override string? NotApplicable(DrTopology topology) =>
         topology.Readiness?.Runbook is null ? Sections.Missing("readiness.runbook") : null;
@@ -29,10 +31,11 @@ internal sealed class RunbookCurrent : Check<string?>
         var directory = state.Topology.Readiness!.Runbook!;
         try
         {
-            var isThere = new FileInfo(Path.Combine(directory, "runbook.html")) is { Exists: true, Length: > 0 };
+            var pages = await File.ReadAllTextAsync(Path.Combine(directory, "runbook.html"), cancellation)
+                .ConfigureAwait(false);
             var cover = await File.ReadAllTextAsync(Path.Combine(directory, "README.md"), cancellation)
                 .ConfigureAwait(false);
-            return isThere ? cover : null;
+            return pages.Length > 0 ? cover + WebUtility.HtmlDecode(pages) : null;
         }
         catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -44,17 +47,17 @@ internal sealed class RunbookCurrent : Check<string?>
         }
     }
 
-    /// <summary>The result for the cover page, which is null if there is no runbook.</summary>
-    internal static DrCheck Evaluate(DrTopology topology, string directory, string? cover)
+    /// <summary>The result for the cover page and the text after it, which is null if there is no runbook.</summary>
+    internal static DrCheck Evaluate(DrTopology topology, string directory, string? runbook)
     {
         var remedy = $"Run Export-DrRunbook {PowerShellText.Quote(directory)} -Force, and replace the printed copies.";
-        if (cover is null)
+        if (runbook is null)
         {
             return Verdict.Fail(null, Expected, "none", $"there is no runbook in {directory}", remedy);
         }
 
         // Without Markdown's escapes.
-        var text = cover.Replace("\\", "", StringComparison.Ordinal);
+        var text = runbook.Replace("\\", "", StringComparison.Ordinal);
         var hasSites = !text.Contains("| host | address |", StringComparison.Ordinal);
         var others = topology.Nodes.Where(node => !text.Contains(Row(node), StringComparison.Ordinal))
             .Select(node => node.Name).ToList();
@@ -65,10 +68,22 @@ internal sealed class RunbookCurrent : Check<string?>
             return Verdict.Fail(null, Expected, "outdated", finding, remedy);
         }
 
+        if (topology.Postgres is { } postgres && !HasProgramsOf(topology, text))
+        {
+            var finding = $"the runbook's commands do not have the paths of PostgreSQL {postgres.Version}";
+            return Verdict.Fail(null, Expected, "outdated", finding, remedy);
+        }
+
         return text.Contains("**Incomplete:**", StringComparison.Ordinal)
             ? Verdict.Warn(null, Expected, "incomplete", "the runbook lacks commands: its first page says why", remedy)
             : Verdict.Pass(null, Expected, directory);
 
         string Row(DrTopologyNode node) => $"| {node.Name} | {(hasSites ? $"{node.Site} | " : "")}{node.Address} |";
     }
+
+    // The check reads no node, so the default of either platform counts. An incomplete runbook may have no pg_ctl.
+    private static bool HasProgramsOf(DrTopology topology, string text) =>
+        !text.Contains("/pg_ctl", StringComparison.Ordinal)
+        || new[] { PlatformLayout.Debian, PlatformLayout.RedHat }.Any(platform => text.Contains(
+            $"{new NodePaths(topology, platform).PostgresBinDirectory}/pg_ctl", StringComparison.Ordinal));
 }

@@ -65,8 +65,8 @@ internal sealed class DeploymentDrift(DeploymentState state)
             {
                 Finding = $"postgres.version is {version} in the topology file, "
                     + $"but {set.DatabaseVersion} in the backup set {set.Label}",
-                Remedy = $"Only PostgreSQL {set.DatabaseVersion} can read this set. Install it, set its version and "
-                    + "its directories in the topology file, and run Connect-DrDeployment again.",
+                Remedy = $"Only PostgreSQL {set.DatabaseVersion} can read this set. "
+                    + WayBack.To(set, state.Topology.Layout().HasPatroni),
             };
         }
     }

@@ -128,10 +128,13 @@ public static class ClusterRestorePlan
             _ => "",
         };
         var steps = Steps(deployment, run, facts);
+        var backup = steps.OfType<TakeFullBackup>().Single();
         var source = facts.StartsAt is null ? $"from backups{time}" : "on the data that has survived";
         return new PlanDraft($"Rebuild the whole deployment {source}", steps)
         {
-            Loses = facts.Loss + (facts is { StopsAtGap: true, Path.Gap: null, StartsAt: null } ? AtDamage : ""),
+            Loses = facts.Loss + (facts is { StopsAtGap: true, Path.Gap: null, StartsAt: null } ? AtDamage : "")
+                + EarlierDatabase.Loss(facts.Path.Use),
+            ToDo = [.. EarlierDatabase.ToDo(deployment.Topology, facts.Path.Use, backup.Repository)],
             Observed =
             [
                 new("set", $"{set.Label} in repository {set.Repository}, of database {set.SystemIdentifier}"),
@@ -158,10 +161,14 @@ public static class ClusterRestorePlan
             .RestoreSet(set, goal, timeline, target.DataDirectory);
 
         // Patroni builds the replicas from the first repository with sets. After a rollback to a kept set of another
-        // one, none of those is in the new history. A damaged newest set there must be superseded too.
-        var needsReplicaSet = set.IsPastRetention || (replicas.Count > 0 && facts.Path.Use.IsReplicaSetDamaged);
+        // one, none of those is in the new history. A newest set that is damaged, or of another database, must be
+        // superseded too.
+        var needsReplicaSet = set.IsPastRetention
+            || (replicas.Count > 0 && facts.Path.Use is { IsReplicaSetDamaged: true } or { NeedsUpgrade: true });
         var backupRepository = (needsReplicaSet ? facts.Path.Use.OfReplicas : null) ?? set.Repository;
         var backupNode = RepositoryHost.Of(deployment, backupRepository) ?? target.Node;
+        var backup = FinalSteps.BackUp(deployment, backupNode, backupRepository, set.DatabaseSize, run);
+        backup = facts.Path.Use.NeedsUpgrade ? backup.AfterUpgrade(deployment, backupNode) : backup;
         var cluster = string.Join(',', facts.Members.Select(member => member.InitialCluster));
         List<INode> servers = [target.Node, .. replicas.Select(one => one.Node)];
         IEnumerable<DrPlanStep?> steps =
@@ -228,10 +235,7 @@ public static class ClusterRestorePlan
                 facts.Zabbix.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, PrimaryIsUp))),
 
             // 4. Take a full backup on the new timeline. Then Patroni builds the replicas from it.
-            FinalSteps.BackUp(deployment, backupNode, backupRepository, set.DatabaseSize, run) with
-            {
-                Primary = target.Node.Name,
-            },
+            backup with { Primary = target.Node.Name },
             .. PlanSteps.InParallel([
                 .. replicas.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, BuildsReplica)),
                 .. Start(node => replicas.Any(server => server.Node.Name == node.Name)),

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Wal;
 
@@ -33,11 +34,12 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         ? ""
         : "Take a full backup first, so that a recovery can start from it: Invoke-PgBackRestBackup Full. ";
 
-    private string RemedyAfterUpgrade =>
+    private string RemedyAfterUpgrade(PgBackRestBackup? meant) =>
         "Invoke-PgRestoreDrill and Restore-PgTable restore such a set to its end, with -Immediate -BackupSet LABEL."
         + (windows.Windows.All(IsOfEarlierDatabase)
             ? " After an upgrade, run Initialize-PgBackRestStanza -Upgrade, and take a full backup."
-            : "");
+            : "")
+        + (meant is null ? "" : $" {WayBack.To(meant, windows.HasFailovers)}");
 
     /// <summary>
     /// Chooses the path to any target except a transaction or a restore point, which only the WAL can locate.
@@ -151,7 +153,7 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         {
             var named = meant.SelectMany(SetsOf).FirstOrDefault(set => set.Label == search.Set);
             var version = named is null ? "" : $"; {named.Label} is from PostgreSQL {named.DatabaseVersion}";
-            return Refused($"no backup set matches the cluster: {BeforeUpgrade}{version}", RemedyAfterUpgrade);
+            return Refused($"no backup set matches the cluster: {BeforeUpgrade}{version}", RemedyAfterUpgrade(named));
         }
 
         others.RemoveAll(IsOfEarlierDatabase);
@@ -243,9 +245,10 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
             return RecoveryVerdict.Reached(path with { Why = why, NeedsMoreWal = true });
         }
 
-        if (windows.Windows.Where(IsOfEarlierDatabase).Any(MayCover))
+        if (windows.Windows.Where(IsOfEarlierDatabase).LastOrDefault(MayCover) is { } earlier)
         {
-            return Refused($"{WhyNot()}; older backup sets reach it, but {BeforeUpgrade}", RemedyAfterUpgrade);
+            var last = SetsOf(earlier).LastOrDefault(HadStopped);
+            return Refused($"{WhyNot()}; older backup sets reach it, but {BeforeUpgrade}", RemedyAfterUpgrade(last));
         }
 
         var elsewhere = search.Timeline is null ? Others.Where(Covers).ToList() : [];

@@ -23,6 +23,12 @@ internal sealed record StanzaUse(int? HiddenTimeline, IReadOnlyList<int> KeptIn)
     /// <summary>Whether the newest set of that repository is damaged.</summary>
     public bool IsReplicaSetDamaged { get; init; }
 
+    /// <summary>Whether the stanza has continued with another database, and takes no WAL of the set's.</summary>
+    public bool NeedsUpgrade { get; init; }
+
+    /// <summary>The newest set of that other database; null if it has none.</summary>
+    public PgBackRestBackup? Superseded { get; init; }
+
     /// <summary>Asks the repositories that the search has left out too, unless a primary tells its timeline.</summary>
     public static async Task<StanzaUse> ReadAsync(
         DeploymentSession deployment,
@@ -74,6 +80,10 @@ internal sealed record StanzaUse(int? HiddenTimeline, IReadOnlyList<int> KeptIn)
         {
             OfReplicas = sets.Min(set => (int?)set.Repository),
             IsReplicaSetDamaged = ReplicaBackup.Among(sets) is { IsDamaged: true },
+            NeedsUpgrade = read.Repositories.Any(
+                content => content.Repository == path.Set.Repository && content.IsOfAnotherDatabase(database)),
+            Superseded = sets.Where(set => set.SystemIdentifier != database && !set.IsOfEarlierDatabase)
+                .MaxBy(set => set.StoppedAt),
         };
     }
 }

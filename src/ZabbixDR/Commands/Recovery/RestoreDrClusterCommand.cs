@@ -30,6 +30,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Mount the data and WAL volumes first if they have survived. A single server's data that continues the archive
 /// is then recovered where it is, and no backup is restored, unless you name a time or a backup set. Other data is
 /// moved aside. In both cases, a recovery to the latest state first archives the WAL that the primary has left.</para>
+/// <para>To go back to a set from before a major upgrade of PostgreSQL, stop the deployment, and put the set's version
+/// into the topology file. The command returns the stanza to that version before its backup. The backups of the newer
+/// version then expire under the retention.</para>
 /// <para>If a host has a new address, change it in the topology file first. The command replaces the old one in the
 /// settings of the services, and -WhatIf shows each line. It refuses if a certificate or a network in pg_hba does not
 /// match the new address (NewAddressNotAccepted), or if the old host still answers (OldHostAnswers).</para>
@@ -120,6 +123,7 @@ public sealed class RestoreDrClusterCommand : RebuildTargetCmdlet
             AcceptDamage = AcceptDamage,
         };
         ClusterRestorePlan.Check(Deployment, request);
+        await EarlierDatabase.RequireVersionAsync(Deployment, request, cancellation);
         UndeleteRequest? undelete = null;
         if (RepositoryTime is not null)
         {

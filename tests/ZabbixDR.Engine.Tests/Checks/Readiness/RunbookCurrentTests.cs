@@ -19,4 +19,21 @@ public sealed class RunbookCurrentTests
 
         Assert.Equal(status, RunbookCurrent.Evaluate(topology, "/srv/runbook", cover).Status);
     }
+
+    [Theory]
+    [InlineData("/usr/lib/postgresql/17/bin", null, CheckStatus.Pass)]
+    [InlineData("/usr/pgsql-17/bin", null, CheckStatus.Pass)]
+    [InlineData("/usr/lib/postgresql/16/bin", null, CheckStatus.Fail)]
+    [InlineData("/opt/pg/bin", "/opt/pg/bin", CheckStatus.Pass)]
+    [InlineData("/usr/pgsql-17/bin", "/opt/pg/bin", CheckStatus.Fail)]
+    public void A_runbook_with_the_programs_of_another_version_is_outdated(
+        string printed, string? stated, CheckStatus status)
+    {
+        var topology = TopologyReader.Parse("/etc/zdr/zabbixdr.yaml", TopologySamples.Whole).Require();
+        topology = topology with { Nodes = [], Postgres = new() { Version = 17, BinDirectory = stated } };
+
+        var check = RunbookCurrent.Evaluate(topology, "/srv/runbook", $"runuser -u postgres -- {printed}/pg_ctl");
+
+        Assert.Equal(status, check.Status);
+    }
 }

@@ -99,18 +99,29 @@ public sealed class ClusterRestorePlanTests
         Assert.Equal(tells, abandoning.Effect.Contains("systemctl start cron.service"));
     }
 
+    [Fact]
+    public void The_way_back_upgrades_the_stanza_and_backs_up_where_the_replicas_restore_from()
+    {
+        var backup = Plan(StanzaUse.None with { NeedsUpgrade = true, OfReplicas = 1 }, repository: 2)
+            .OfType<TakeFullBackup>().Single();
+
+        Assert.Equal((true, 1), (backup.UpgradesStanza, backup.Repository));
+        Assert.Contains("stanza-upgrade", backup.Commands[0], StringComparison.Ordinal);
+        Assert.False(_steps.OfType<TakeFullBackup>().Single().UpgradesStanza);
+    }
+
     private int Section(DrPlanStep step) => _steps.TakeWhile(one => one.Id != step.Id).Append(step)
         .Count(one => !one.Parallel);
 
-    private static DrPlanStep[] Plan()
+    private static DrPlanStep[] Plan(StanzaUse? use = null, int repository = 1)
     {
         var session = new SimulatedDeployment(0).Session;
-        var set = DrillSamples.Set("20261223-152934F", DateTimeOffset.UnixEpoch);
+        var set = DrillSamples.Set("20261223-152934F", DateTimeOffset.UnixEpoch) with { Repository = repository };
         var servers = session.Nodes.With(NodeRole.Postgres).Select(node => new ServerToRecover(
             node, "patroni.service", "/data", "/bin", ServerState.Of(new PostgresStatus(true, 1, null, "7")), Run))
             .ToList();
         var members = session.Nodes.With(NodeRole.Etcd).Select(Member).ToList();
-        var path = new RecoveryPath(set, 1, "", NeedsMoreWal: false);
+        var path = new RecoveryPath(set, 1, "", NeedsMoreWal: false) { Use = use ?? StanzaUse.None };
         return ClusterRestorePlan.Steps(session, Run, new ClusterToRestore(path, "", servers[0], servers[1..], members)
         {
             OldData = [servers[1]],

@@ -34,6 +34,22 @@ public sealed class EarlierDatabaseTests
         var set = await _cluster.JudgeAsync(s_immediate, set: "old");
 
         Assert.All([time, set], one => Assert.Contains("before a major upgrade", one.Reason, StringComparison.Ordinal));
+        Assert.All([time, set], one => Assert.Matches("Restore-DrCluster -Immediate -BackupSet '?old", one.Remedy));
+    }
+
+    [Theory]
+    [InlineData("old", "new")]
+    [InlineData("new", null)]
+    public async Task The_stanza_must_return_only_for_a_set_of_a_database_that_it_has_left(
+        string label, string? superseded)
+    {
+        var read = (await _cluster.ReadAsync()).Read;
+        var content = read.Repositories[0] with { Databases = [new(1, 0, "6", null), new(1, 1, "7", null)] };
+        var path = new RecoveryPath(content.Backups.Single(set => set.Label == label), 1, "", NeedsMoreWal: false);
+
+        var use = StanzaUse.Of(read with { Repositories = [content] }, new([], []), path);
+
+        Assert.Equal(superseded, use.NeedsUpgrade ? use.Superseded!.Label : null);
     }
 
     [Theory]

@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.PgBackRest;
@@ -36,6 +38,10 @@ internal sealed record TakeFullBackup : UnitStep, IBackupStep
     /// <summary>The server that is backed up; null if the plan does not name it.</summary>
     public string? Primary { get; init; }
 
+    /// <summary>Whether the stanza must first return to the restored database.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool UpgradesStanza { get; init; }
+
     /// <param name="node">The node where pgBackRest runs: the primary or the repository host.</param>
     /// <param name="command">The backup command.</param>
     /// <param name="repository">The repository's number.</param>
@@ -60,6 +66,23 @@ internal sealed record TakeFullBackup : UnitStep, IBackupStep
             Command = [.. command.Arguments.Prepend(command.Program)],
             Repository = repository,
         };
+
+    /// <summary>This step, for a database that the stanza has left.</summary>
+    /// <remarks>
+    /// stanza-upgrade gives a database that returns a new number, and a new archive in every repository. Until then,
+    /// archive-push fails, and PostgreSQL keeps the WAL. archive-get searches both archives of the database, so the new
+    /// timeline must be above those of the old one (cmdStanzaUpgrade and archiveGetCheck in pgBackRest).
+    /// </remarks>
+    public TakeFullBackup AfterUpgrade(DeploymentSession deployment, INode node) => this with
+    {
+        What = "Return the stanza to the restored database, take a full backup, and expire nothing",
+        Commands =
+        [
+            $"{deployment.PgBackRest.MakeStanzaCommand(node, upgrade: true, InitializeStanza.DefaultTimeLimit)}",
+            .. Commands,
+        ],
+        UpgradesStanza = true,
+    };
 
     public override IEnumerable<string?> OtherNodes() => [Primary];
 
@@ -113,6 +136,15 @@ internal sealed record TakeFullBackup : UnitStep, IBackupStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
+        // A backup that an interrupted run has started holds the lock that stanza-upgrade needs.
+        if (UpgradesStanza
+            && (await NodeUnits.FindAsync(Seen, WorkUnit, cancellation).ConfigureAwait(false)).State
+                != UnitState.Running)
+        {
+            await Deployment.PgBackRest.WorkOn(Changed)
+                .MakeStanzaAsync(upgrade: true, InitializeStanza.DefaultTimeLimit, cancellation).ConfigureAwait(false);
+        }
+
         var dead = await BackupConnections.FindDeadAsync(Deployment, Seen, Node == Primary, messages, cancellation)
             .ConfigureAwait(false);
         string[] arguments = [.. dead.SelectMany(one => ServerEntry.Skipping(one.Server.Number)), .. Command.Skip(1)];

@@ -1,0 +1,59 @@
+using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Drift;
+using ZabbixDR.Engine.Recovery.Targets;
+
+namespace ZabbixDR.Engine.Recovery.Everything;
+
+/// <summary>What a rebuild adds for a set whose database the stanza has left, as with a major upgrade.</summary>
+public static class EarlierDatabase
+{
+    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(20);
+
+    /// <summary>
+    /// Refuses a named set of another version than the topology's, before the configuration is restored. New hosts
+    /// cannot read the repository yet. There, the archive's paths show the difference.
+    /// </summary>
+    /// <exception cref="DrException"><c>TopologyDiffers</c>.</exception>
+    public static async Task RequireVersionAsync(
+        DeploymentSession deployment, ClusterRestoreRequest request, CancellationToken cancellation)
+    {
+        var (content, _) = request.Set is null ? default : await DrException.TryAsync(
+            () => ReadBackups.FromAnyNodeAsync(deployment, request.Repository, s_limit, cancellation))
+            .ConfigureAwait(false);
+        var state = new DeploymentState(new Readings(deployment.Topology, Clock.Now) { Parts = StateParts.None });
+        var set = content?.Backups.FirstOrDefault(one => one.Label == request.Set);
+        state.With(state.Descriptions with { Set = set }).Drift.Require(new(Agreement.None, Backup: Agreement.Version));
+    }
+
+    /// <summary>The addition to the plan's loss; empty if the stanza stays with its database.</summary>
+    internal static string Loss(StanzaUse use) => use is { NeedsUpgrade: true, Superseded: { } last }
+        ? $". The backups of PostgreSQL {last.DatabaseVersion}, up to {last.Label}, will expire under the retention"
+        : "";
+
+    /// <summary>What the run leaves to do, if it takes its backup in that repository.</summary>
+    internal static IEnumerable<string> ToDo(DrTopology topology, StanzaUse use, int backedUp)
+    {
+        if (!use.NeedsUpgrade)
+        {
+            yield break;
+        }
+
+        yield return "The newest configuration archive is of the database that was replaced. Run "
+            + "Backup-DrConfiguration, and then Test-DrReadiness.";
+        foreach (var other in topology.PgBackRest!.Repositories.Where(one => one.Number != backedUp))
+        {
+            yield return $"Repository {other.Number} has no backup of the restored database. Run "
+                + $"Invoke-PgBackRestBackup Full -Repository {other.Number}.";
+        }
+
+        if (use.Superseded is { } last)
+        {
+            yield return $"The backups of PostgreSQL {last.DatabaseVersion} now belong to an earlier database, and "
+                + $"expire under the retention. To keep the last one, run Get-PgBackRestBackup {last.Label} "
+                + $"-Repository {last.Repository} | Protect-PgBackRestBackup. If that version's instance is still on "
+                + "a host, make sure that it does not start at boot: it has the same port.";
+        }
+    }
+}
