@@ -47,6 +47,36 @@ public sealed class MajorUpgradeTests(LabFixture fixture, ITestOutputHelper outp
         await ExpectAsync($"({UpgradeStanza} -Force).Change", "Upgraded");
     }
 
+    [ProgramFact("micromamba", "pwsh")]
+    public async Task A_cluster_goes_back_to_a_kept_backup_of_the_old_version()
+    {
+        string[] keep = ["    diff: 3\n", "    diff: 3\n    keep: true\n"];
+        await ConnectAsync(Fixture.TopologyWith(keep));
+        await TypeAsync("Install-PgBackRestConfiguration -Merge; Backup-DrConfiguration");
+        await QueryAsync("CREATE TABLE marks AS SELECT 'kept' AS mark");
+        await TypeAsync("$global:kept = Invoke-PgBackRestBackup Full -Keep");
+        var upgrade = new MajorUpgrade(Lab);
+        await upgrade.UpgradePrimaryAsync();
+        await ConnectAsync(Fixture.TopologyWith([.. keep, .. upgrade.TopologyChange]));
+        await TypeAsync($"Install-PgBackRestConfiguration -Merge; {UpgradeStanza}; Invoke-PgBackRestBackup Full");
+        await upgrade.StartStandbysAsync();
+        await TypeAsync("Backup-DrConfiguration; Save-EtcdSnapshot");
+        await QueryAsync("INSERT INTO marks VALUES ('undone')");
+
+        await ExpectErrorAsync("$kept | Restore-PgPointInTime", "Stop Zabbix, Patroni and etcd on all nodes");
+        await ExpectErrorAsync("$kept | Restore-DrCluster", "Nothing was changed. Only PostgreSQL");
+        await upgrade.StopAllAsync();
+        await ConnectAsync(Fixture.TopologyWith(keep));
+        await ExpectAsync("(Restore-DrCluster -Immediate -BackupSet $kept.Label).ToDo", "Protect-PgBackRestBackup");
+
+        await Lab.WaitHealthyAsync();
+        Assert.Equal("kept", await QueryAsync("SELECT mark FROM marks"));
+        await TypeAsync("Backup-DrConfiguration; Save-EtcdSnapshot");
+        await ExpectAsync("(Invoke-PgRestoreDrill).Passed", "True");
+        await ExpectNoFailureAsync("Test-DrReadiness");
+        await ExpectNoFailureAsync("Test-PgBackRestRepository");
+    }
+
     private async Task RecoverAsync(string primary)
     {
         var xid = await QueryAsync("CREATE TABLE marks AS SELECT 'kept' AS mark; SELECT xmin FROM marks");

@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>A single server keeps a backup through a major upgrade, and goes back to it.</summary>
@@ -43,6 +45,7 @@ public sealed class SingleServerYearsTests(LabFixture fixture) : SingleServerReb
         ChangeTopology(upgrade.OfSingleServer);
         Run("Install-PgBackRestConfiguration -Merge; Initialize-PgBackRestStanza -Upgrade; Backup-DrConfiguration");
         Run("Invoke-PgBackRestBackup Full; Invoke-PgRestoreDrill");
+        Assert.Contains($"paths of PostgreSQL {MajorUpgrade.Version}", Findings("runbook.current"));
         Run($"Export-DrRunbook {Runbook} -Force");
         await RequireServiceAsync();
         RequireNoFailure("Test-DrReadiness");
@@ -59,8 +62,12 @@ public sealed class SingleServerYearsTests(LabFixture fixture) : SingleServerReb
     private async Task GoBackAsync(string kept, int rows, string oldTopology)
     {
         var (rebuild, newer) = ($"Restore-DrCluster -Immediate -BackupSet {kept}", Sets().Select(set => set.Label));
-        await ShellAsync($"systemctl mask --now postgresql@{MajorUpgrade.Version}-main");
+        var mask = $"systemctl mask --now postgresql@{MajorUpgrade.Version}-main";
+        Refuse($"Get-PgBackRestBackup {kept} | Restore-PgPointInTime", "RecoveryTargetUnreachable", rebuild);
+        Refuse(rebuild, "TopologyDiffers", "Nothing was changed", "systemctl mask --now", "postgres.version to");
         ChangeTopology(_ => oldTopology);
+        Refuse(rebuild, "HostsNotPrepared", mask);
+        await ShellAsync(mask);
 
         var run = Run(rebuild).As<DrRun>()[^1];
 
@@ -70,6 +77,16 @@ public sealed class SingleServerYearsTests(LabFixture fixture) : SingleServerReb
         await ArchiveWalAsync();
         Assert.Equal(newer, Sets().SkipLast(1).Select(set => set.Label));
         Assert.Equal(run.Id, Sets()[^1].Annotations["zabbixdr-run"]);
+
+        var protect = Regex.Match(string.Join('\n', run.ToDo), @"Get-PgBackRestBackup .* Protect-PgBackRestBackup");
+        Run($"{protect.Value}; Install-PgBackRestConfiguration -Merge; Backup-DrConfiguration");
+        Run($"Export-DrRunbook {Runbook} -Force; Invoke-PgBackRestBackup Full; Invoke-PgRestoreDrill");
+        Assert.Equal([kept, newer.Last()], Sets().Where(set => set.IsOfEarlierDatabase).Select(set => set.Label));
+        RequireNoFailure("Test-DrReadiness");
+        RequireNoFailure("Test-PgBackRestRepository");
+
+        // The database has two archives now, and a recovery searches both.
+        await RecoverToPointInTimeAsync();
     }
 
     private List<PgBackRestBackup> Sets() => [.. Run("Get-PgBackRestBackup").As<PgBackRestBackup>()];

@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Topology;
+
 namespace ZabbixDR.Engine.Observation.Drift;
 
 /// <summary>

@@ -112,6 +112,14 @@ internal sealed class MajorUpgrade(TwoSiteLab lab)
             default);
     }
 
+    /// <summary>Stops a cluster for the way back.</summary>
+    public async Task StopAllAsync()
+    {
+        await OnAsync(Running(LabPlan.ZabbixRole), "systemctl stop zabbix-server");
+        await OnAsync(Servers, "systemctl stop patroni");
+        await OnAsync(Running(LabPlan.EtcdRole), "systemctl stop etcd");
+    }
+
     private static string Reconfigure(HostPaths old) =>
         $"""
         rm -rf {Paths.PostgresData} {Paths.PostgresConfig}

@@ -15,7 +15,7 @@ internal sealed record NewHost(INode Node, NodePaths Paths, IReadOnlyList<string
 {
     // Debian's package of PostgreSQL makes a cluster in Patroni's data directory, unless createcluster.conf forbids it.
     // At the next boot, it would start there before Patroni. A single server's own instance is fenced instead, and
-    // another one must leave it its port.
+    // another one must leave it its port. That one may have the newest data, as on the way back from a major upgrade.
     private const string Script =
         """
         data=$1 own=$2 port=$3
@@ -23,7 +23,12 @@ internal sealed record NewHost(INode Node, NodePaths Paths, IReadOnlyList<string
             if [ -e "${file%.conf}.base.conf" ] || [ "${file%/*}" = "$own" ]; then continue; fi
             if grep -qs -e "^data_directory *= *'$data'" ${own:+-e "^port *= *$port\b"} "$file"; then
                 cluster=${file#/etc/postgresql/} cluster=${cluster%/postgresql.conf}
-                echo "the removal of the package's own cluster (pg_dropcluster --stop ${cluster%/*} ${cluster#*/})"
+                unit=postgresql@${cluster%/*}-${cluster#*/}.service
+                if [ -z "$own" ]; then
+                    echo "the removal of the package's own cluster (pg_dropcluster --stop ${cluster%/*} ${cluster#*/})"
+                elif [ "$(readlink "/etc/systemd/system/$unit")" != /dev/null ]; then
+                    echo "a mask on another instance with the same port or data (systemctl mask --now $unit)"
+                fi
             fi
         done
         """;
