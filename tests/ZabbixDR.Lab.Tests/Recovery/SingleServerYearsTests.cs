@@ -18,6 +18,7 @@ public sealed class SingleServerYearsTests(LabFixture fixture) : SingleServerReb
         var oldTopology = await File.ReadAllTextAsync(TopologyFile);
         await UpgradeAsync();
         Expire(kept);
+        await ReadOldDataAsync(kept);
         await GoBackAsync(kept, rows, oldTopology);
     }
 
@@ -56,6 +57,17 @@ public sealed class SingleServerYearsTests(LabFixture fixture) : SingleServerReb
         Run("Invoke-PgBackRestBackup Full; Invoke-PgBackRestBackup Full");
 
         Assert.Equal([kept], Sets().Where(set => set.IsOfEarlierDatabase).Select(set => set.Label));
+        RequireNoFailure("Test-DrReadiness");
+    }
+
+    private async Task ReadOldDataAsync(string kept)
+    {
+        var set = $"Get-PgBackRestBackup {kept}";
+
+        Assert.True(Assert.Single(Run($"{set} | Invoke-PgRestoreDrill").As<PgRestoreDrill>()).Passed);
+        Run($"{set} | Restore-PgTable marks -NewName marks_then");
+
+        Assert.Equal(("kept", "kept,later"), (await QueryAsync($"{Marks}_then"), await QueryAsync(Marks)));
         RequireNoFailure("Test-DrReadiness");
     }
 
