@@ -73,7 +73,7 @@ public sealed class SingleServerYearsTests(LabFixture fixture) : SingleServerReb
 
     private async Task GoBackAsync(string kept, int rows, string oldTopology)
     {
-        var (rebuild, newer) = ($"Restore-DrCluster -Immediate -BackupSet {kept}", Sets().Select(set => set.Label));
+        var (rebuild, newer) = ($"Restore-DrCluster -Immediate -BackupSet '{kept}'", Sets().Select(set => set.Label));
         var mask = $"systemctl mask --now postgresql@{MajorUpgrade.Version}-main";
         Refuse($"Get-PgBackRestBackup {kept} | Restore-PgPointInTime", "RecoveryTargetUnreachable", rebuild);
         Refuse(rebuild, "TopologyDiffers", "Nothing was changed", "systemctl mask --now", "postgres.version to");

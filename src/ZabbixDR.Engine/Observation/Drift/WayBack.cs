@@ -15,6 +15,6 @@ internal static class WayBack
             + $"\n  {stop}"
             + $"\n  In the topology file, set postgres.version to {set.DatabaseVersion}. Do the same in the unit and "
             + "the directories, if it names them. Connect again."
-            + $"\n  {call}";
+            + $"\n  Run {call}.";
     }
 }
