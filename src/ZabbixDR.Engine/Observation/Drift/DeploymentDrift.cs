@@ -60,16 +60,23 @@ internal sealed class DeploymentDrift(DeploymentState state)
             };
         }
 
-        var version = $"{state.Topology.Postgres!.Version}";
-        if (version != set.DatabaseVersion)
+        if (OfVersion(state.Topology, set) is { } version)
         {
-            yield return new(Sides.Backup, Agreement.Version, null, set.Label, version, set.DatabaseVersion)
+            yield return version;
+        }
+    }
+
+    public static Difference? OfVersion(DrTopology topology, PgBackRestBackup set)
+    {
+        var version = $"{topology.Postgres!.Version}";
+        return version == set.DatabaseVersion
+            ? null
+            : new(Sides.Backup, Agreement.Version, null, set.Label, version, set.DatabaseVersion)
             {
                 Finding = $"postgres.version is {version} in the topology file, "
                     + $"but {set.DatabaseVersion} in the backup set {set.Label}",
                 Remedy = $"Only PostgreSQL {set.DatabaseVersion} can read this set. "
-                    + WayBack.To(set, state.Topology.Layout().HasPatroni),
+                    + WayBack.To(set, topology.Layout().HasPatroni),
             };
-        }
     }
 }

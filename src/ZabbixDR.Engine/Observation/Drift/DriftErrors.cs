@@ -33,7 +33,7 @@ internal static class DriftErrors
         $"{difference.Remedy} {NothingChanged}");
 
     /// <error>The topology file and the deployment differ in something that the recovery relies on.</error>
-    private static DrException TopologyDiffers(List<Difference> broken) => DrException.Of(
+    public static DrException TopologyDiffers(List<Difference> broken) => DrException.Of(
         DrErrorKind.Precondition,
         null,
         "Comparing the topology file with the deployment",

@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery.Targets;
 
@@ -22,9 +21,11 @@ public static class EarlierDatabase
         var (content, _) = request.Set is null ? default : await DrException.TryAsync(
             () => ReadBackups.FromAnyNodeAsync(deployment, request.Repository, s_limit, cancellation))
             .ConfigureAwait(false);
-        var state = new DeploymentState(new Readings(deployment.Topology, Clock.Now) { Parts = StateParts.None });
-        var set = content?.Backups.FirstOrDefault(one => one.Label == request.Set);
-        state.With(state.Descriptions with { Set = set }).Drift.Require(new(Agreement.None, Backup: Agreement.Version));
+        if (content?.Backups.FirstOrDefault(one => one.Label == request.Set) is { } set
+            && DeploymentDrift.OfVersion(deployment.Topology, set) is { } difference)
+        {
+            throw DriftErrors.TopologyDiffers([difference]);
+        }
     }
 
     /// <summary>The addition to the plan's loss; empty if the stanza stays with its database.</summary>
