@@ -5,6 +5,7 @@ namespace ZabbixDR.Lab.Tests;
 /// <summary>A single server keeps a backup through a major upgrade, and goes back to it.</summary>
 public sealed class SingleServerYearsTests(LabFixture fixture) : SingleServerRebuildChain(fixture)
 {
+    private const string Retention = "{ full: 2, yearly: 3 }";
     private const string Marks = "SELECT string_agg(mark, ',' ORDER BY mark) FROM marks";
 
     private string Runbook => Path.Combine(Path.GetDirectoryName(TopologyFile)!, "runbook");
@@ -26,7 +27,7 @@ public sealed class SingleServerYearsTests(LabFixture fixture) : SingleServerReb
     private async Task<(string Label, int Rows)> KeepBackupAsync()
     {
         await AdoptServerAsync();
-        ChangeTopology(text => text.Replace("{ full: 4 }", "{ full: 2, keep: true }")
+        ChangeTopology(text => text.Replace("{ full: 4 }", Retention)
             + $"\nreadiness:\n  runbook: {Runbook}\n");
         Run($"Install-PgBackRestConfiguration -Merge; Backup-DrConfiguration; Export-DrRunbook {Runbook}");
         await QueryAsync("CREATE TABLE marks AS SELECT 'kept' AS mark");
@@ -56,7 +57,15 @@ public sealed class SingleServerYearsTests(LabFixture fixture) : SingleServerReb
     {
         Run("Invoke-PgBackRestBackup Full; Invoke-PgBackRestBackup Full");
 
-        Assert.Equal([kept], Sets().Where(set => set.IsOfEarlierDatabase).Select(set => set.Label));
+        // The first backup is the yearly one, and that of the recovery has expired.
+        var earlier = EarlierSets();
+        Assert.Equal(kept, Assert.Single(earlier.Skip(1)));
+
+        var current = File.ReadAllText(TopologyFile);
+        ChangeTopology(text => text.Replace(Retention, "{ full: 2, keep: true }"));
+        Assert.NotEmpty(Run("Invoke-PgBackRestBackup Incr").Warnings);
+        ChangeTopology(_ => current);
+        Assert.Equal(earlier, EarlierSets());
         RequireNoFailure("Test-DrReadiness");
     }
 
@@ -93,13 +102,15 @@ public sealed class SingleServerYearsTests(LabFixture fixture) : SingleServerReb
         var protect = Regex.Match(string.Join('\n', run.ToDo), @"Get-PgBackRestBackup .* Protect-PgBackRestBackup");
         Run($"{protect.Value}; Install-PgBackRestConfiguration -Merge; Backup-DrConfiguration");
         Run($"Export-DrRunbook {Runbook} -Force; Invoke-PgBackRestBackup Full; Invoke-PgRestoreDrill");
-        Assert.Equal([kept, newer.Last()], Sets().Where(set => set.IsOfEarlierDatabase).Select(set => set.Label));
+        Assert.Equal([kept, .. newer.TakeLast(2)], EarlierSets().Skip(1));
         RequireNoFailure("Test-DrReadiness");
         RequireNoFailure("Test-PgBackRestRepository");
 
         // The database has two archives now, and a recovery searches both.
         await RecoverToPointInTimeAsync();
     }
+
+    private List<string> EarlierSets() => [.. Sets().Where(set => set.IsOfEarlierDatabase).Select(set => set.Label)];
 
     private List<PgBackRestBackup> Sets() => [.. Run("Get-PgBackRestBackup").As<PgBackRestBackup>()];
 }
