@@ -69,7 +69,7 @@ internal sealed class ObjectStore(TwoSiteLab lab)
         var answer = await lab.Network.Inside(
         [
             "curl", "-sS", "--noproxy", "*", "--max-time", "10", "-X", "PUT",
-            "--cacert", Path.Combine(lab.OperatorFolder, "etcd/ca.crt"),
+            "--cacert", Path.Combine(lab.Paths.CertificateAuthority, "ca.crt"),
             "--aws-sigv4", $"aws:amz:{LabS3.Region}:s3", "--user", $"{LabS3.Key}:{LabS3.KeySecret}",
             "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", .. more, $"https://{LabS3.Address}:{LabS3.Port}/{path}",
         ]).RunAsync(cancellation);
