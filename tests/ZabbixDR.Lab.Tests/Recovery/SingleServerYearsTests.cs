@@ -112,5 +112,6 @@ public sealed class SingleServerYearsTests(LabFixture fixture) : SingleServerReb
 
     private List<string> EarlierSets() => [.. Sets().Where(set => set.IsOfEarlierDatabase).Select(set => set.Label)];
 
-    private List<PgBackRestBackup> Sets() => [.. Run("Get-PgBackRestBackup").As<PgBackRestBackup>()];
+    private List<PgBackRestBackup> Sets() =>
+        [.. Run("Get-PgBackRestBackup").As<PgBackRestBackup>().OrderBy(set => set.StoppedAt)];
 }
