@@ -1,6 +1,8 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Targets;
 
 namespace ZabbixDR.Engine.Recovery.Everything;
@@ -25,6 +27,21 @@ public static class EarlierDatabase
             && DeploymentDrift.OfVersion(deployment.Topology, set) is { } difference)
         {
             throw DriftErrors.TopologyDiffers([difference]);
+        }
+    }
+
+    /// <summary>Refuses an archive that contradicts the topology. For a past state, its paths may be right.</summary>
+    internal static void RequireFittingArchive(DeploymentState state, HostFilesRequest request)
+    {
+        try
+        {
+            state.Drift.Require(RebuildAgreements.AllFiles);
+        }
+        catch (DrException refusal) when (request.IsOfPast
+            && state.Drift.Differences.Any(one => one.IsOfArchive && one.Breaks(Agreement.Paths | Agreement.Version)))
+        {
+            throw refusal.With("If the target is before a major upgrade of PostgreSQL, change no file on the hosts. "
+                + "Set the old version, unit and directories in the topology file instead, and connect again.");
         }
     }
 

@@ -58,7 +58,7 @@ public static class HostFilesPlan
         // Before the packages: with an outdated topology, the operator would be told to install the wrong version.
         if (state.Servers.All(server => server.Postgres.Failure is not null || server.IsEmpty))
         {
-            state.Drift.Require(RebuildAgreements.AllFiles);
+            EarlierDatabase.RequireFittingArchive(state, request);
         }
 
         hosts = await RebuildRules.RequirePreparedAsync(deployment, hosts, archives.Nodes, cancellation)
