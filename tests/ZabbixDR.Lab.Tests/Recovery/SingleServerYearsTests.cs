@@ -21,6 +21,7 @@ public sealed class SingleServerYearsTests(LabFixture fixture) : SingleServerReb
         Expire(kept);
         await ReadOldDataAsync(kept);
         await GoBackAsync(kept, rows, oldTopology);
+        await RefuseOnNewHostAsync(kept);
     }
 
     // The recovery leaves a second timeline in the old archive, whose number the way back must not use again.
@@ -108,6 +109,16 @@ public sealed class SingleServerYearsTests(LabFixture fixture) : SingleServerReb
 
         // The database has two archives now, and a recovery searches both.
         await RecoverToPointInTimeAsync();
+    }
+
+    // A new host cannot read the repository before its files are restored.
+    private async Task RefuseOnNewHostAsync(string kept)
+    {
+        await Lab.KillAsync(Host);
+        await Lab.ReplaceAsync(Host);
+        ChangeTopology(new MajorUpgrade(Lab).OfSingleServer);
+
+        Refuse($"Restore-DrCluster -Immediate -BackupSet {kept}", "ConfigurationArchiveDiffers", "Set the old version");
     }
 
     private List<string> EarlierSets() => [.. Sets().Where(set => set.IsOfEarlierDatabase).Select(set => set.Label)];
