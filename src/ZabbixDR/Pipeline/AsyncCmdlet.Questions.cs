@@ -148,19 +148,18 @@ public abstract partial class AsyncCmdlet
             return AskToChange(text, question, title);
         }
 
-        if (force || !Confirmation.IsNeeded(this, MyInvocation, GetVariableValue, ConfirmImpact.High))
+        if (force || IsUnattended() || !Confirmation.IsNeeded(this, MyInvocation, GetVariableValue, ConfirmImpact.High))
         {
             Say(text);
             return Permit(title);
         }
 
-        if (!Confirmation.CanBeGiven(Host))
-        {
-            throw NobodyToAnswer($"{NoScreen}: {text}", null);
-        }
-
         return Ask(() => ShouldContinue($"{text}\n{question}", title)) ? Permit(title) : null;
     }
+
+    /// <summary>Whether a change with a high impact would prompt, and nobody could answer.</summary>
+    private protected bool IsUnattended() => !Confirmation.CanBeGiven(Host)
+        && Confirmation.IsNeeded(this, MyInvocation, GetVariableValue, ConfirmImpact.High);
 
     private ChangePermit Permit(string title) =>
         ChangePermit.AfterConsent(title, new QuestionsOfRun(this).AskAsync, MyInvocation.MyCommand?.Name);

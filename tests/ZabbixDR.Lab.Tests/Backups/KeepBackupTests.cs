@@ -83,7 +83,8 @@ public sealed class KeepBackupTests(LabFixture fixture, ITestOutputHelper output
         await ExpectErrorAsync("Remove-PgBackRestBackup", "Nothing was removed");
         await ExpectErrorAsync($"Remove-PgBackRestBackup {yearly}", "yearly backup");
         await ExpectAsync($"({Checks}).Finding", "nothing expires with this topology");
-        await ExpectErrorAsync("& { $ConfirmPreference = 'High'; Install-DrSchedule pg-site* }", yearly);
+        await ExpectAsync("& { $ConfirmPreference = 'High'; Install-DrSchedule pg-site* }", "keeps its retention");
+        await ExpectErrorAsync("Remove-PgBackRestBackup", "Nothing was removed");
         Assert.Equal(yearly, (await LabelsAsync())[0]);
 
         await ExpectAsync("Install-DrSchedule pg-site*", $"removes with the next backup: {yearly} (now kept");

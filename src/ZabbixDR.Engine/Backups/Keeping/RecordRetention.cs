@@ -29,6 +29,9 @@ public sealed class RecordRetention
     /// <summary>Whether the topology keeps less than the repository has recorded.</summary>
     public bool Shortens { get; private init; }
 
+    /// <summary>Whether a set that is kept now would be removed sooner.</summary>
+    public bool LosesKeptSets { get; private init; }
+
     /// <summary>The repository. If it keeps no backups any more, the record is removed.</summary>
     public RepositorySettings Repository { get; }
 
@@ -66,13 +69,14 @@ public sealed class RecordRetention
             Retention = Retention.Of(repository) is { FullText: not null } own ? own : null,
         };
         var report = await deployment.PgBackRest.TryExpireAsync(node, request, cancellation).ConfigureAwait(false);
-        var losses = Losses(repository, new ExpiryPlan(number, sets, report), Clock.Now)
-            .DefaultIfEmpty("no backup is removed now");
+        var losses = Losses(repository, new ExpiryPlan(number, sets, report), Clock.Now).ToList();
+        var lines = losses.Select(loss => loss.Text).DefaultIfEmpty("no backup is removed now");
         return new(deployment, node, repository)
         {
             Shortens = true,
+            LosesKeptSets = losses.Exists(loss => loss.IsKept),
             Text = $"Shorten the retention of repository {number} from {recorded} to {wanted}:"
-                + string.Concat(losses.Select(loss => $"\n  {loss}")),
+                + string.Concat(lines.Select(line => $"\n  {line}")),
         };
     }
 
@@ -105,7 +109,8 @@ public sealed class RecordRetention
     }
 
     /// <summary>A line for each set that a shorter retention removes, or keeps for a shorter time.</summary>
-    internal static IEnumerable<string> Losses(RepositorySettings repository, ExpiryPlan plan, DateTimeOffset now)
+    internal static IEnumerable<(string Text, bool IsKept)> Losses(
+        RepositorySettings repository, ExpiryPlan plan, DateTimeOffset now)
     {
         var after = KeptSets.Describe(plan.Sets, [repository], now, heedsRecord: false);
         foreach (var (old, set) in plan.Sets.Zip(after))
@@ -113,11 +118,12 @@ public sealed class RecordRetention
             var was = old.IsKept ? $" (now {KeptSets.Text(old)})" : "";
             if (!(set.IsKept && repository.KeepsBackups) && (old.IsKept || plan.IsDue(set)))
             {
-                yield return $"removes {(plan.IsDue(set) ? "with the next backup" : "later")}: {set.Label}{was}";
+                var when = plan.IsDue(set) ? "with the next backup" : "later";
+                yield return ($"removes {when}: {set.Label}{was}", old.IsKept);
             }
             else if (set.KeptUntil < old.KeptUntil)
             {
-                yield return $"keeps only {KeepMark.PeriodOf(set.KeptUntil)}: {set.Label}{was}";
+                yield return ($"keeps only {KeepMark.PeriodOf(set.KeptUntil)}: {set.Label}{was}", true);
             }
         }
     }

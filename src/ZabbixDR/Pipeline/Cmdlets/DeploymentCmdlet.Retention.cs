@@ -26,7 +26,15 @@ public abstract partial class DeploymentCmdlet
                     continue;
                 }
 
+                // A script that has always run without -Confirm must not fail. Nor may it give up kept backups.
                 var isForced = force && !repository.KeepsBackups;
+                if (work.LosesKeptSets && !isForced && IsUnattended())
+                {
+                    WriteWarning("The repository keeps its retention, and nothing expires with this topology. If the "
+                        + $"topology is not outdated, run this command again with -Confirm:$false. {work.Text}");
+                    continue;
+                }
+
                 var permit = work.Shortens
                     ? AskToLose(work.Text, "Shorten it? Answer no if the topology is outdated.", work.Title, isForced)
                     : AskToChange(work.Text, "Record it?", work.Title);

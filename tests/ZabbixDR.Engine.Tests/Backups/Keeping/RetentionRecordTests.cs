@@ -101,7 +101,7 @@ public sealed class RetentionRecordTests : IDisposable
                 "keeps only until 2029-01-01 00:00:00Z: 20270103-000000F",
                 "removes later: 20270110-000000F",
             ],
-            losses.Select(line => line.Split(" (now kept until ")[0]));
+            losses.Select(line => line.Text.Split(" (now kept until ")[0]));
     }
 
     [Fact]
