@@ -67,7 +67,7 @@ public sealed class KeepBackupTests(LabFixture fixture, ITestOutputHelper output
         await TypeAsync($"Protect-PgBackRestBackup {full} -Until 2999-01-01; Unprotect-PgBackRestBackup {kept}");
         Assert.Equal(kept, await TypeAsync("(Remove-PgBackRestBackup 6>$null).Label"));
         await TypeAsync($"Get-PgBackRestBackup {full} | Unprotect-PgBackRestBackup");
-        await ExpectAsync("Invoke-PgBackRestBackup Diff", $"Expired in repository 1: {full}.");
+        await ExpectAsync("Invoke-PgBackRestBackup Diff 6>&1", $"Expired in repository 1: {full}.");
         Assert.Equal([recent], (await LabelsAsync()).SkipLast(1));
     }
 
@@ -87,7 +87,7 @@ public sealed class KeepBackupTests(LabFixture fixture, ITestOutputHelper output
         await ExpectErrorAsync("Remove-PgBackRestBackup", "Nothing was removed");
         Assert.Equal(yearly, (await LabelsAsync())[0]);
 
-        await ExpectAsync("Install-DrSchedule pg-site*", $"removes with the next backup: {yearly} (now kept");
+        await ExpectAsync("Install-DrSchedule pg-site* 6>&1", $"removes with the next backup: {yearly} (now kept");
         await TypeAsync("Start-DrSchedule pg-siteA DiffBackup");
         Assert.DoesNotContain(yearly, await LabelsAsync());
         await ExpectNoFailureAsync(Checks);
