@@ -145,7 +145,7 @@ public sealed class ExpireBackups
             await expiry.RunAsync(client, node, messages, cancellation).ConfigureAwait(false);
         }
 
-        await RecordKeptSets.RunAsync(_deployment, permit, cancellation).ConfigureAwait(false);
+        await RecordKeptSets.RunAsync(_deployment, marked: null, permit, cancellation).ConfigureAwait(false);
         var after = await client.ReadAsync(node, _request.Repository, cancellation).ConfigureAwait(false);
         var gone = Keys(before).Except(Keys(after)).Order().ToList();
         return gone.SequenceEqual(Keys(now)) ? Sets : throw ExpiryUnproven(gone, after.Failures);

@@ -168,7 +168,15 @@ internal sealed class RepositoryJudge(
         var finding = state == PgBackRestFileState.Lost
             ? $"{file} does not exist"
             : $"{Manifest} has {main!.Size} bytes, and its copy has {copy!.Size}";
-        return OneManifest(label, file, state, finding);
+        var check = OneManifest(label, file, state, finding);
+
+        // pgBackRest restores from the copy, but drops such a set from backup.info (infoBackupLoadFileReconstruct).
+        return main is not null ? check : check with
+        {
+            Status = CheckStatus.Fail,
+            Consequence = $"The next backup or expiry deletes {label}, and the sets that depend on it.",
+            Remediation = $"Before that, copy {Manifest}{Copy} to {Manifest} as its owner, on the repository's host.",
+        };
     }
 
     private PgBackRestRepositoryCheck DamagedManifest(string label, bool copyServes) => copyServes

@@ -130,7 +130,7 @@ public sealed class HostSchedule
 
         if (!_host.IsManagement && _files.Any(file => file.Text is not null))
         {
-            await RecordKeptSets.RunAsync(_deployment, permit, cancellation).ConfigureAwait(false);
+            await RecordKeptSets.RunAsync(_deployment, marked: null, permit, cancellation).ConfigureAwait(false);
         }
 
         var now = await ReadSchedules.OfHostAsync(_deployment, _host, cancellation).ConfigureAwait(false);

@@ -28,7 +28,8 @@ $1 == "info" {
     if (word[2] == "type") type[++sets] = word[4]
     if (word[2] == "system-id") databases++
 }
-$1 == "backup" && split($2, part, "/") == 2 && part[2] ~ /^backup\.manifest(\.copy)?$/ { manifest[part[1]] = 1 }
+# The copy does not count: pgBackRest deletes a set that has only that.
+$1 == "backup" && split($2, part, "/") == 2 && part[2] == "backup.manifest" { manifest[part[1]] = 1 }
 $1 == "archive" && split($2, part, "/") == 3 && substr(part[3], 25, 1) == "-" {
     sub(/.*-/, "", part[1])
     archived[part[1], substr(part[3], 1, 24)] = 1

@@ -34,7 +34,8 @@ public sealed class DamageCaseTests : IDisposable
     [InlineData("the history of a timeline", true)]
     [InlineData("all WAL", true)]
     [InlineData("the folder of a kept set", true)]
-    [InlineData("a manifest but not its copy", false)]
+    [InlineData("a manifest but not its copy", true)]
+    [InlineData("the copy of a manifest", false)]
     [InlineData("all sets within the retention", true)]
     [InlineData("page errors in one set", false)]
     [InlineData("page errors in all recent sets", true)]
@@ -60,6 +61,7 @@ public sealed class DamageCaseTests : IDisposable
             "all WAL" => content with { Archives = [] },
             "the folder of a kept set" => Without(content, $"{Kept}/backup.manifest", $"{Kept}/backup.manifest.copy"),
             "a manifest but not its copy" => Without(content, $"{Kept}/backup.manifest"),
+            "the copy of a manifest" => Without(content, $"{Kept}/backup.manifest.copy"),
             "all sets within the retention" => content with { Backups = [content.Backups[0]] },
             "page errors in one set" => Changed(content, set => set with { HasPageErrors = set.Label == New }),
             "page errors in all recent sets" => Changed(content, set => set with { HasPageErrors = set.Label != Kept }),

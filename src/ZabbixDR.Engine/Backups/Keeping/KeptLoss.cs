@@ -13,6 +13,7 @@ internal enum KeptPart
     Set,
     Wal,
     Archive,
+    Mark,
 }
 
 /// <summary>A part of a kept set that is gone or cannot be decrypted, and whose loss nobody has accepted.</summary>
@@ -53,7 +54,13 @@ internal sealed record KeptLoss(PgBackRestBackup Set, KeptPart Part, string What
             .Where(set => !unread.Contains(set.Repository)).Select(set => new KeptLoss(
                 set, KeptPart.Set, "is gone", "If you have moved to a new repository, keep the old one for this "
                     + "set. Otherwise find out what removed it from the storage."));
-        return gone.Concat(read.SelectMany(Damaged)).Where(loss => !record.IsAccepted(loss.Set, loss.Part));
+        var unmarked =
+            from set in read.SelectMany(one => one.Backups).Where(record.HasLostMark)
+            select new KeptLoss(
+                set with { KeepReason = "protected" }, KeptPart.Mark, "has lost its mark, so it can expire early",
+                $"Protect it again: Protect-PgBackRestBackup {set.Label} -Repository {set.Repository}.");
+        return gone.Concat(unmarked).Concat(read.SelectMany(Damaged))
+            .Where(loss => !record.IsAccepted(loss.Set, loss.Part));
     }
 
     /// <summary>Finds all losses. The copies of archives are listed only if this machine lacks an archive.</summary>
@@ -114,6 +121,12 @@ internal sealed record KeptLoss(PgBackRestBackup Set, KeptPart Part, string What
             if (!manifests.Any(path => content.Manifests.GetValueOrDefault(path)?.Size > 0))
             {
                 yield return new(set, KeptPart.Set, "has lost its folder or its manifest", PutBack);
+            }
+            else if (!content.Manifests.ContainsKey(manifests[0]))
+            {
+                yield return new(
+                    set, KeptPart.Set, "has lost backup.manifest, so the next backup deletes it",
+                    "Before that, copy backup.manifest.copy in its folder to backup.manifest, as the file's owner.");
             }
             else if (set.WalStart is not null && archive is null)
             {

@@ -26,9 +26,15 @@ internal sealed partial class KeptRecord
     /// <param name="texts">The file of each node. A line that was cut short, or has a later format, is ignored.</param>
     public KeptRecord(params IEnumerable<string> texts)
     {
-        foreach (var line in texts.SelectMany(text => Line().Matches(text)).Select(match => match.Groups))
+        var lines = texts.SelectMany(text => Line().Matches(text)).Select(match => match.Groups);
+        foreach (var line in lines.OrderBy(line => Number(line[1].Value)))
         {
-            Add(((int)Number(line[2].Value), line[3].Value, line[4].Value), (Number(line[1].Value), line[5].Value));
+            // An expiry removes a protected set only if backup.info has lost the mark, or by a wrong clock.
+            var key = ((int)Number(line[2].Value), line[3].Value, line[4].Value);
+            if (line[5].Value != "expired" || !IsProtectedBeyond(key, None))
+            {
+                _facts[key] = (Number(line[1].Value), line[5].Value);
+            }
         }
     }
 
@@ -128,17 +134,35 @@ internal sealed partial class KeptRecord
 
     public bool IsAccepted(PgBackRestBackup set, KeptPart part) => Get(set, AcceptedTopic(part)) is not null;
 
-    public void Accept(PgBackRestBackup set, KeptPart part) => Put(set, AcceptedTopic(part), "yes");
+    /// <summary>Whether the recorded mark is in effect, and the listed set has none or a shorter one.</summary>
+    public bool HasLostMark(PgBackRestBackup set) =>
+        IsProtectedBeyond((set.Repository, set.Label, SetTopic), MarkOf(set));
+
+    public void Accept(PgBackRestBackup set, KeptPart part)
+    {
+        if (part == KeptPart.Mark)
+        {
+            Note(set, [], isMarkIntended: true);
+        }
+        else
+        {
+            Put(set, AcceptedTopic(part), "yes");
+        }
+    }
 
     /// <summary>Notes a set that exists. An outdated retention cannot make the record forget it.</summary>
     /// <param name="set">The set.</param>
     /// <param name="archives">The times of the configuration archives.</param>
-    public void Note(PgBackRestBackup set, IReadOnlyList<DateTimeOffset> archives)
+    /// <param name="isMarkIntended">Whether the user has just changed the mark. Only then can it get shorter.</param>
+    public void Note(PgBackRestBackup set, IReadOnlyList<DateTimeOffset> archives, bool isMarkIntended = false)
     {
-        var mark = set.Annotations.ContainsKey(KeepMark.Key)
-            ? (KeepMark.Of(set) ?? new(null, null)).Annotations[0].Value
-            : None;
-        var (before, now) = (Get(set, SetTopic), $"{set.StoppedAt.ToUnixTimeSeconds()} {set.Prior ?? None} {mark}");
+        if (HasLostMark(set) && !isMarkIntended)
+        {
+            return;
+        }
+
+        var (before, mark) = (Get(set, SetTopic), MarkOf(set));
+        var now = $"{set.StoppedAt.ToUnixTimeSeconds()} {set.Prior ?? None} {mark}";
         Put(set, SetTopic, set.IsKept || before is not null ? now : null);
         if (set.IsKept && ArchiveOf(set) is null)
         {
@@ -165,6 +189,16 @@ internal sealed partial class KeptRecord
 
     private static long Number(string digits) => long.Parse(digits, CultureInfo.InvariantCulture);
 
+    private static string MarkOf(PgBackRestBackup set) =>
+        set.Annotations.ContainsKey(KeepMark.Key) ? TextOf(KeepMark.Of(set)?.Until) : None;
+
+    private static string TextOf(DateTimeOffset? until) => new KeepMark(until, null).Annotations[0].Value;
+
+    // As text, no mark sorts before all times, and "forever" after them.
+    private bool IsProtectedBeyond((int, string, string) key, string mark) =>
+        _facts.GetValueOrDefault(key).Value?.Split(' ') is [_, _, var recorded]
+        && string.CompareOrdinal(recorded, mark) > 0 && string.CompareOrdinal(recorded, TextOf(Clock.Now)) > 0;
+
     private string? Get(PgBackRestBackup set, string topic) =>
         _facts.GetValueOrDefault((set.Repository, set.Label, topic)).Value;
 
@@ -177,9 +211,6 @@ internal sealed partial class KeptRecord
             _facts[key] = (Math.Max(Clock.Now.ToUnixTimeSeconds(), _facts.GetValueOrDefault(key).Time + 1), value);
         }
     }
-
-    private void Add((int, string, string) key, (long Time, string Value) fact) =>
-        _facts[key] = _facts.TryGetValue(key, out var known) && known.Time > fact.Time ? known : fact;
 
     [GeneratedRegex(@"(?m)^1 ([0-9]{1,11}) ([0-9]{1,3}) ([0-9FDI_-]+) (set(?= expired| [0-9]+ )|archive(?= [0-9-]+\n)|"
         + @"accepted-[a-z]+) (expired|yes|-|[0-9]{1,11}(?: [0-9FDI_-]+ [0-9a-zTZ:-]+)?)\n")]

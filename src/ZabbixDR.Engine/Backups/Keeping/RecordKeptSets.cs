@@ -8,9 +8,13 @@ namespace ZabbixDR.Engine.Backups.Keeping;
 public static class RecordKeptSets
 {
     /// <summary>Records the sets as they are now. A later command makes up for a failure.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="marked">The set whose mark the user has just changed; null for none.</param>
+    /// <param name="permit">The consent to the change.</param>
+    /// <param name="cancellation">Ends the wait.</param>
     /// <returns>The failures.</returns>
     public static async Task<IReadOnlyList<DrException>> RunAsync(
-        DeploymentSession deployment, ChangePermit permit, CancellationToken cancellation)
+        DeploymentSession deployment, PgBackRestBackup? marked, ChangePermit permit, CancellationToken cancellation)
     {
         if (deployment.Topology.PgBackRest?.Repositories.Any(one => one.KeepsBackups) is not true)
         {
@@ -25,7 +29,8 @@ public static class RecordKeptSets
             var archives = deployment.Configuration;
             var files = deployment.Topology.Configuration?.Directory is { } folder ? archives.Files(folder) : [];
             var times = files.Select(file => archives.Names.TimeOf(file.Name)!.Value).ToList();
-            void Note(KeptRecord record) => content.Backups.ToList().ForEach(set => record.Note(set, times));
+            void Note(KeptRecord record) => content.Backups.ToList().ForEach(
+                set => record.Note(set, times, set.Repository == marked?.Repository && set.Label == marked.Label));
             return await KeptRecord.ChangeAsync(deployment, Note, permit, cancellation).ConfigureAwait(false);
         }).ConfigureAwait(false);
         return failures ?? [failure!];

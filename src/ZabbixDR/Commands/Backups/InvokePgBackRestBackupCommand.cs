@@ -132,7 +132,7 @@ public sealed class InvokePgBackRestBackupCommand : DeploymentCmdlet
 
         using var progress = Progress($"Backing up {backup.Stanza} on {backup.Node.Name}");
         var set = await backup.RunAsync(permit, progress, Messages(), cancellation);
-        await RecordKeptSetsAsync(permit, cancellation);
+        await RecordKeptSetsAsync(marked: null, permit, cancellation);
         WriteObject(set);
     }
 }

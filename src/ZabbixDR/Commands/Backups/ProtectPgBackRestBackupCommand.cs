@@ -73,7 +73,7 @@ public sealed class ProtectPgBackRestBackupCommand : BackupMarkCmdlet
         else if (AskToChange(change.Target, change.Action) is { } permit)
         {
             var set = await change.RunAsync(permit, cancellation);
-            await RecordKeptSetsAsync(permit, cancellation);
+            await RecordKeptSetsAsync(set, permit, cancellation);
             WriteObject(set);
         }
     }

@@ -66,7 +66,7 @@ public sealed class UnprotectPgBackRestBackupCommand : BackupMarkCmdlet
             }
 
             set = await change.RunAsync(permit, cancellation);
-            await RecordKeptSetsAsync(permit, cancellation);
+            await RecordKeptSetsAsync(set, permit, cancellation);
         }
         else
         {

@@ -117,7 +117,7 @@ public sealed class BackupDrConfigurationCommand : StoreCmdlet
         WriteObject(backup with { Copies = [.. copies.Where(copy => copy.Failure is null).Select(copy => copy.Node)] });
         if (Directory is null)
         {
-            await RecordKeptSetsAsync(permit, cancellation);
+            await RecordKeptSetsAsync(marked: null, permit, cancellation);
             await ExpireAsync(store, permit, cancellation);
         }
     }

@@ -88,9 +88,10 @@ public abstract partial class DeploymentCmdlet : AsyncCmdlet
     }
 
     /// <summary>Updates the nodes' record of kept backups. A node that is down gets it from a later command.</summary>
-    private protected async Task RecordKeptSetsAsync(ChangePermit permit, CancellationToken cancellation)
+    private protected async Task RecordKeptSetsAsync(
+        PgBackRestBackup? marked, ChangePermit permit, CancellationToken cancellation)
     {
-        foreach (var failure in await RecordKeptSets.RunAsync(Deployment, permit, cancellation))
+        foreach (var failure in await RecordKeptSets.RunAsync(Deployment, marked, permit, cancellation))
         {
             SayLast($"The record of kept backups was not updated everywhere. {failure.Message}");
         }

@@ -63,12 +63,51 @@ public sealed class KeptLossTests
         var repository = ExpiryCaseTests.Make(WithKeep(), "F2027-01-01=forever F2027-01-15");
         var outdated = TextOf(repository);
         repository.Sets[0].Annotations.Clear();
-        var current = TextOf(repository, outdated);
+        var record = new KeptRecord(outdated);
+        record.Note(repository.Read()[0], [], isMarkIntended: true);
+        var current = TextOf(record);
         repository.Sets.RemoveAt(0);
 
         Assert.Single(Lost(new KeptRecord(outdated), repository));
         Assert.Empty(Lost(new KeptRecord(current, outdated), repository));
         Assert.Empty(Lost(new KeptRecord(outdated, current), repository));
+    }
+
+    // pgBackRest has the marks only in backup.info. A set that it adds to that file again has lost its mark.
+    [Theory]
+    [InlineData("forever", null, true)]
+    [InlineData("2999-01-01", "2001-01-01", true)]
+    [InlineData("2001-01-01", null, false)]
+    public void A_set_that_expires_because_it_has_lost_its_mark_is_reported(string mark, string? left, bool isReported)
+    {
+        var repository = ExpiryCaseTests.Make(WithKeep(), $"F2027-01-01={mark} F2027-01-15");
+        var (text, set) = (TextOf(repository), repository.Sets[0]);
+        set.Annotations.Clear();
+        if (left is not null)
+        {
+            set.Annotations["zabbixdr-keep"] = left;
+        }
+
+        text = $"{TextOf(repository, text)}1 9999999999 1 {set.Label} set expired\n";
+        repository.Sets.Remove(set);
+
+        Assert.Equal(isReported ? [set.Label] : [], Lost(new KeptRecord(text), repository));
+    }
+
+    [Fact]
+    public void A_lost_mark_is_reported_while_the_set_exists_until_that_is_accepted()
+    {
+        var repository = ExpiryCaseTests.Make(WithKeep(), "F2027-01-01=forever F2027-01-15");
+        var text = TextOf(repository);
+        repository.Sets[0].Annotations.Clear();
+        var record = new KeptRecord(TextOf(repository, text));
+        var content = new ArchivedCluster().Write(1, 1, 0, 1).Content() with { Backups = repository.Read() };
+
+        AcceptKeptLoss.Accept(record, [Assert.Single(Losses())], content.Backups, [WithKeep()], repository.Now);
+
+        Assert.Empty(Losses());
+
+        IEnumerable<KeptLoss> Losses() => KeptLoss.InRepositories(record, [content], [WithKeep()], repository.Now);
     }
 
     [Fact]
@@ -111,14 +150,15 @@ public sealed class KeptLossTests
     }
 
     [Theory]
-    [InlineData(true, 9, null)]
-    [InlineData(false, 9, "has lost its folder or its manifest")]
-    [InlineData(true, 2, "cannot be restored: its WAL segment 000000010000000000000002 is gone")]
-    public async Task A_listed_set_needs_a_manifest_and_its_own_WAL(bool hasManifest, int lost, string? what)
+    [InlineData("backup.manifest", 9, null)]
+    [InlineData("backup.manifest.copy", 9, "has lost backup.manifest, so the next backup deletes it")]
+    [InlineData("pg_data", 9, "has lost its folder or its manifest")]
+    [InlineData("backup.manifest", 2, "cannot be restored: its WAL segment 000000010000000000000002 is gone")]
+    public async Task A_listed_set_needs_its_manifest_and_its_own_WAL(string file, int lost, string? what)
     {
         var cluster = new ArchivedCluster().Write(1, 1, 0, 12).Set("kept", 1, 2, 1).Set("new", 1, 8, 7);
         var content = (await cluster.ExpireBefore("new").Lose(1, lost).ReadAsync()).Read.Repositories[0];
-        var path = hasManifest ? "kept/backup.manifest.copy" : "backup.info";
+        var path = $"kept/{file}";
         var files = new Dictionary<string, RepositoryFile> { [path] = new(path, 1, default) };
         content = content with { Manifests = files };
 
