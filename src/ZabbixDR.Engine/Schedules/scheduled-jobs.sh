@@ -20,7 +20,9 @@ not_now() {
 # systemd catches up on a job at boot, while the services are still starting. Such a job waits for a condition, for at
 # most the given seconds. A job that was started by hand, or later, does not wait: the function then returns 1.
 wait_at_boot() {
-    up=$(awk 'NR == 1 { up = $1 } NR == 2 { print int(up - $22 / 100) }' /proc/uptime /proc/1/stat)
+    # A container sees the uptime of its machine, so the start of its first process counts. With lxcfs, it sees its own.
+    up=$(awk 'NR == 1 { up = $1 } NR == 2 { at = $22 / 100; print int(up < at ? up : up - at) }' \
+        /proc/uptime /proc/1/stat)
     [ "$up" -lt 900 ] || return 1
     [ "$(systemctl show --property=SubState --value "zabbixdr-${log##*/}.timer" 2>/dev/null)" = running ] || return 1
     echo "The host has just booted. Waiting for $1."

@@ -78,7 +78,7 @@ public sealed class KeepBackupTests(LabFixture fixture, ITestOutputHelper output
         var yearly = (await LabelsAsync())[0];
         await TypeAsync($"Install-DrSchedule pg-siteB -Topology '{longer}'");
 
-        await ExpectAsync("Invoke-PgBackRestBackup Full", "has recorded the retention { full: 1, yearly: 10 }");
+        await ExpectAsync("Invoke-PgBackRestBackup Full", "the retention { full: 1, diff: 3, yearly: 10 }");
         await ExpectErrorAsync("Start-DrSchedule pg-siteA DiffBackup", "keeps less than the repository has recorded");
         await ExpectErrorAsync("Remove-PgBackRestBackup", "Nothing was removed");
         await ExpectErrorAsync($"Remove-PgBackRestBackup {yearly}", "yearly backup");
