@@ -150,6 +150,10 @@ internal sealed partial class KeptRecord
         }
     }
 
+    /// <summary>Gives up the sets of a repository. pgBackRest's own expiry notes nothing.</summary>
+    public void Forget(int repository) =>
+        Sets.Where(set => set.Repository == repository).ToList().ForEach(set => Put(set, SetTopic, "off"));
+
     /// <summary>Notes a set that exists. An outdated retention cannot make the record forget it.</summary>
     /// <param name="set">The set.</param>
     /// <param name="archives">The times of the configuration archives.</param>
@@ -212,7 +216,7 @@ internal sealed partial class KeptRecord
         }
     }
 
-    [GeneratedRegex(@"(?m)^1 ([0-9]{1,11}) ([0-9]{1,3}) ([0-9FDI_-]+) (set(?= expired| [0-9]+ )|archive(?= [0-9-]+\n)|"
-        + @"accepted-[a-z]+) (expired|yes|-|[0-9]{1,11}(?: [0-9FDI_-]+ [0-9a-zTZ:-]+)?)\n")]
+    [GeneratedRegex(@"(?m)^1 ([0-9]{1,11}) ([0-9]{1,3}) ([0-9FDI_-]+) (set(?= expired| off| [0-9]+ )|"
+        + @"archive(?= [0-9-]+\n)|accepted-[a-z]+) (expired|off|yes|-|[0-9]{1,11}(?: [0-9FDI_-]+ [0-9a-zTZ:-]+)?)\n")]
     private static partial Regex Line();
 }

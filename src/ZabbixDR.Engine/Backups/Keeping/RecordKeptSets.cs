@@ -16,7 +16,8 @@ public static class RecordKeptSets
     public static async Task<IReadOnlyList<DrException>> RunAsync(
         DeploymentSession deployment, PgBackRestBackup? marked, ChangePermit permit, CancellationToken cancellation)
     {
-        if (deployment.Topology.PgBackRest?.Repositories.Any(one => one.KeepsBackups) is not true)
+        var keeping = deployment.Topology.PgBackRest?.Repositories.Where(one => one.KeepsBackups).ToList();
+        if (keeping is not [_, ..])
         {
             return [];
         }
@@ -29,7 +30,8 @@ public static class RecordKeptSets
             var archives = deployment.Configuration;
             var files = deployment.Topology.Configuration?.Directory is { } folder ? archives.Files(folder) : [];
             var times = files.Select(file => archives.Names.TimeOf(file.Name)!.Value).ToList();
-            void Note(KeptRecord record) => content.Backups.ToList().ForEach(
+            var sets = content.Backups.Where(set => keeping.Exists(one => one.Number == set.Repository)).ToList();
+            void Note(KeptRecord record) => sets.ForEach(
                 set => record.Note(set, times, set.Repository == marked?.Repository && set.Label == marked.Label));
             return await KeptRecord.ChangeAsync(deployment, Note, permit, cancellation).ConfigureAwait(false);
         }).ConfigureAwait(false);

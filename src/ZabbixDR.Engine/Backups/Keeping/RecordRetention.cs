@@ -93,6 +93,12 @@ public sealed class RecordRetention
         {
             await client.WorkOn(node).AnnotateAsync(set, record.Annotations, cancellation).ConfigureAwait(false);
         }
+
+        if (!Repository.KeepsBackups)
+        {
+            await KeptRecord.ChangeAsync(_deployment, kept => kept.Forget(Repository.Number), permit, cancellation)
+                .ConfigureAwait(false);
+        }
     }
 
     /// <summary>

@@ -58,6 +58,23 @@ public sealed class KeptLossTests
     }
 
     [Fact]
+    public void What_expired_while_keeping_was_off_is_no_loss_once_it_is_on_again()
+    {
+        var repository = ExpiryCaseTests.Make(s_monthly, $"F2026-10-01=forever {Months}");
+        var record = new KeptRecord(TextOf(repository));
+        repository.Sets.RemoveRange(0, 2);
+        record.Forget(2);
+        Assert.Equal(2, Lost(record, repository).Count());
+
+        record.Forget(1);
+
+        record = new KeptRecord(TextOf(repository, TextOf(record)));
+        Assert.Empty(Lost(record, repository));
+        repository.Sets.RemoveAt(0);
+        Assert.Single(Lost(record, repository));
+    }
+
+    [Fact]
     public void A_node_that_was_down_when_a_mark_was_removed_does_not_bring_it_back()
     {
         var repository = ExpiryCaseTests.Make(WithKeep(), "F2027-01-01=forever F2027-01-15");
