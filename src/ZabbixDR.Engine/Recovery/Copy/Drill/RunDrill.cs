@@ -237,8 +237,9 @@ public sealed class RunDrill
         }
         catch (DrException)
         {
-            Warn(messages, $"The drill continues on {Node.Name} as unit {_script.Unit.Name}, and removes its files "
-                + $"when it finishes. To stop it now, run: {_script.Unit.EndCommand}");
+            Warn(messages, $"The drill may still run on {Node.Name} as unit {_script.Unit.Name}, and then removes its "
+                + "files when it finishes. If that host has lost power, the next drill there removes them. To stop it "
+                + $"now, run: {_script.Unit.EndCommand}");
             throw;
         }
     }
