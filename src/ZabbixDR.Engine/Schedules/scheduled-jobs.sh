@@ -19,6 +19,7 @@ not_now() {
 
 # systemd catches up on a job at boot, while the services are still starting. Such a job waits for a condition, for at
 # most the given seconds. A job that was started by hand, or later, does not wait: the function then returns 1.
+# shellcheck disable=SC2317
 wait_at_boot() {
     # A container sees the uptime of its machine, so the start of its first process counts. With lxcfs, it sees its own.
     up=$(awk 'NR == 1 { up = $1 } NR == 2 { at = $22 / 100; print int(up < at ? up : up - at) }' \
