@@ -69,10 +69,13 @@ internal static class Causes
     };
 
     /// <summary>What a person does about a cause that needs no rebuild; null if none such is known.</summary>
-    public static string? RemedyOf(DeploymentState state, string node, NodeRole role) =>
-        NodeDisks.FindFull(state, node) is not null
+    public static string? RemedyOf(DeploymentState state, string node, NodeRole role)
+    {
+        var error = state.Node(node).Service(role)?.Error.Value;
+        return NodeDisks.FindFull(state, node) is not null
             ? RemedyOf(FaultKind.DiskFull, node)
-            : RemedyOf(state.Node(node).Service(role)?.Error.Value?.Kind, node);
+            : ZabbixServerLog.RemedyFor(error?.Start) ?? RemedyOf(error?.Kind, node);
+    }
 
     public static string? RemedyOf(FaultKind? kind, string node) => kind switch
     {
@@ -82,8 +85,6 @@ internal static class Causes
             + "that of the user, and the server's access rules must admit this host.",
         FaultKind.Passphrase => $"Set the repository's passphrase (repoN-cipher-pass) for pgBackRest on {node}.",
         FaultKind.Program => $"Install the missing program or library on {node}, in the version that was in use.",
-        FaultKind.SchemaNewer => ZabbixServerLog.SchemaNewerRemedy,
-        FaultKind.SchemaOlder => ZabbixServerLog.SchemaOlderRemedy,
         FaultKind.FileAccess => $"Correct the owner and the mode of the path that the error names on {node}, and check "
             + "that its file system is writable. A PostgreSQL data directory needs mode 0700 or 0750.",
         FaultKind.PortInUse => $"Stop the other process that listens on this port: ss -ltnp on {node} shows it.",

@@ -155,7 +155,7 @@ internal static class LostService
             },
 
             // Its log may still have the errors of its start, which another restart would only repeat.
-            { Restarts: 0, Error.Value: not { Kind: FaultKind.SchemaNewer or FaultKind.SchemaOlder } }
+            { Restarts: 0, Error.Value: not { Kind: FaultKind.ZabbixStart } }
                 when remedy is not null && service.Age < s_starting => Joining(node, scenario) with
                 {
                     Alone = $"{IfYouWait.NoRecovery}, unless the cause is already fixed: {node} has just started",

@@ -16,11 +16,8 @@ internal enum FaultKind
     /// <summary>A program or a library is missing, or has the wrong version.</summary>
     Program,
 
-    /// <summary>A later version of Zabbix has upgraded the database.</summary>
-    SchemaNewer,
-
-    /// <summary>Zabbix must upgrade the database, and cannot.</summary>
-    SchemaOlder,
+    /// <summary>Zabbix upgrades its database, or the two do not fit: see <see cref="ServiceError.Start"/>.</summary>
+    ZabbixStart,
 
     /// <summary>A path has the wrong owner or mode, or its file system is read-only.</summary>
     FileAccess,

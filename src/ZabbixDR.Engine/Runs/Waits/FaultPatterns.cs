@@ -12,8 +12,6 @@ internal static partial class FaultPatterns
         _ when Certificate().IsMatch(line) => FaultKind.Certificate,
         _ when LoginRefused().IsMatch(line) => FaultKind.LoginRefused,
         _ when Passphrase().IsMatch(line) => FaultKind.Passphrase,
-        _ when SchemaNewer().IsMatch(line) => FaultKind.SchemaNewer,
-        _ when SchemaOlder().IsMatch(line) => FaultKind.SchemaOlder,
         _ when Program().IsMatch(line) => FaultKind.Program,
         _ when FileAccess().IsMatch(line) => FaultKind.FileAccess,
         _ when PortInUse().IsMatch(line) => FaultKind.PortInUse,
@@ -55,19 +53,12 @@ internal static partial class FaultPatterns
     [GeneratedRegex("unable to load info file.*(CryptoError|outside of section)")]
     private static partial Regex Passphrase();
 
-    // src/libs/zbxdbupgrade/dbupgrade.c. An older schema is upgraded, so only a newer one does not match.
-    [GeneratedRegex("does not match Zabbix database")]
-    private static partial Regex SchemaNewer();
-
-    [GeneratedRegex("database upgrade (failed|in HA mode)")]
-    private static partial Regex SchemaOlder();
-
     [GeneratedRegex(
         @"Failed at step EXEC|to locate executable|command not found|: not found$|FileNotFoundError.*/bin/"
         + "|FileNotFoundError.*'(postgres|pg_\\w+)'|ModuleNotFoundError|ImportError|error while loading shared"
         + "|could not (access file|load library)|files are incompatible|version does not match|does not match.*version"
         + "|cannot be downgraded|invalid downgrade|unexpected control version|was not the same version"
-        + "|due to unsupported .* version|calling pg_controldata: (FileNotFound|Permission)Error"
+        + "|calling pg_controldata: (FileNotFound|Permission)Error"
         + "|is needed by pg_ctl but was not found")]
     private static partial Regex Program();
 

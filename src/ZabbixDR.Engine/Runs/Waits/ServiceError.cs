@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Runs.Waits.Logs;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Runs.Waits;
 
@@ -29,7 +30,15 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     /// <summary>What PostgreSQL has refused a Zabbix server lately. The line may be only its effect.</summary>
     public LoggedRefusal? Refusal { get; init; }
 
-    public FaultKind Kind => IsUnread ? FaultKind.Unknown : FaultPatterns.KindOf(Line);
+    /// <summary>The start of a Zabbix server that has not got past its database; null for another error.</summary>
+    public ZabbixStartLog? Start { get; init; }
+
+    public FaultKind Kind => this switch
+    {
+        { Start: not null } => FaultKind.ZabbixStart,
+        { IsUnread: true } => FaultKind.Unknown,
+        _ => FaultPatterns.KindOf(Line),
+    };
 
     /// <summary>Whether it names a cause, and not only an effect.</summary>
     public bool IsSpecific => IsPermanent || Kind < FaultKind.Connection;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Topology;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Runs.Waits;
 
@@ -10,12 +11,6 @@ internal static partial class ZabbixServerLog
     public const string ReadOnlyRemedy = "If it persists, point DBHost to the primary. Before Zabbix 8.0, a list of "
         + "hosts needs PGTARGETSESSIONATTRS=read-write in the server's unit. A load balancer must ask each server's "
         + "/primary, and default_transaction_read_only must be off.";
-
-    public const string SchemaNewerRemedy = "The database's schema is newer than Zabbix's packages. Install the "
-        + "version that has upgraded it, or recover the database to before that upgrade: see zabbix-upgrade.md.";
-
-    public const string SchemaOlderRemedy = "The database's schema is older than Zabbix's packages. Start a single "
-        + "server without HANodeName to upgrade it. To roll back, or if the upgrade has failed, see zabbix-upgrade.md.";
 
     private const string Start = "Starting Zabbix Server";
 
@@ -37,6 +32,14 @@ internal static partial class ZabbixServerLog
             .ToList();
         var errors = lines[(lines.FindLastIndex(Recovered().IsMatch) + 1)..].FindAll(Error().IsMatch);
 
+        // An upgrade waits for a database that it has lost. That error is then the last line.
+        var start = ZabbixStartLog.Of(log);
+        var isUpgrading = start.State == ZabbixStartState.Upgrading;
+        if (RemedyFor(start) is not null && !(isUpgrading && lines.TakeLast(2).Any(Reconnecting().IsMatch)))
+        {
+            return ServiceError.Of(start.Line, isPermanent: !isUpgrading) with { Start = start };
+        }
+
         // A server that exits on a refusal may start as a standby, or fail as a duplicate node, before the next one.
         var over = lines.FindLastIndex(
             line => Recovered().IsMatch(line) && !(isRestarting && line.Contains(Start, StringComparison.Ordinal)));
@@ -50,11 +53,8 @@ internal static partial class ZabbixServerLog
             return null;
         }
 
-        // A server of another version also asks for columns that the schema does not have.
         var error = ServiceError.Of(found, Permanent().IsMatch(found));
-        return Exit().IsMatch(found) || error.Kind is FaultKind.SchemaNewer or FaultKind.SchemaOlder
-            ? error
-            : error with { Refusal = refusal };
+        return Exit().IsMatch(found) ? error : error with { Refusal = refusal };
     }
 
     /// <summary>Whether a server that had already reported to the database has ended with this error.</summary>
@@ -77,10 +77,25 @@ internal static partial class ZabbixServerLog
         var refusal => $"Before that: {refusal.Line}. {refusal.Kind.RemedyIn(topology.Layout())}",
     };
 
+    /// <summary>The same for a start; null if the server has got past its database.</summary>
+    public static string? RemedyFor(ZabbixStartLog? start) => start?.State switch
+    {
+        ZabbixStartState.Upgrading => "Zabbix is upgrading its database. Wait, and do not restart it.",
+        ZabbixStartState.UpgradeFailed => "The upgrade has stopped halfway. Correct the error, and start the new "
+            + "version again, which continues the upgrade. Or roll back: see zabbix-upgrade.md.",
+        ZabbixStartState.UpgradeRefused => "The database's schema is older than Zabbix's packages. Install the old "
+            + "version again. Or take a backup, stop all servers, and start one without HANodeName, which upgrades "
+            + "the schema: see zabbix-upgrade.md.",
+        ZabbixStartState.SchemaNewer => "The database's schema is newer than Zabbix's packages. Install the version "
+            + "that has upgraded it, or recover the database to before that upgrade: see zabbix-upgrade.md.",
+        ZabbixStartState.VersionRefused => $"{start.Refused!.Finding}. {start.Refused.Remedy}",
+        _ => null,
+    };
+
     /// <summary>The same for an error that is no refusal of a statement.</summary>
     internal static string OtherRemedyFor(ServiceError error, PoolerSettings? pooler) => error switch
     {
-        { Kind: FaultKind.SchemaNewer } => SchemaNewerRemedy,
+        { Start: { } start } => RemedyFor(start)!,
         { Kind: FaultKind.LoginRefused } when pooler is null => OtherPassword,
         { Kind: FaultKind.LoginRefused } =>
             $"{OtherPassword} If PgBouncer's auth_file has a hash, then copy rolpassword from pg_authid into that file "
@@ -89,10 +104,6 @@ internal static partial class ZabbixServerLog
             "If the primary's address is reported as read-only, PgBouncer there still reports the state of a standby: "
             + $"run systemctl restart {pooler.Unit} on the primary.",
         { Kind: FaultKind.ReadOnly } => ReadOnlyRemedy,
-        _ when error.Line.Contains("database version", StringComparison.Ordinal)
-            || error.Line.Contains("upgrade", StringComparison.Ordinal) =>
-            "The recovery target is older than an upgrade of Zabbix: install the old version again, or start a single "
-            + "server to upgrade the database.",
         _ => "If it persists, correct the cause on that node. The server then starts by itself; if not, start it.",
     };
 
@@ -138,17 +149,18 @@ internal static partial class ZabbixServerLog
     [GeneratedRegex(@"cannot .*resolv\.conf")]
     private static partial Regex OfResolver();
 
-    [GeneratedRegex(
-        "authentication failed|no pg_hba.conf entry|does not match|database upgrade (failed|in HA mode)"
-        + "|Unable to start Zabbix")]
+    [GeneratedRegex(@"\[Z3001\]|database is down")]
+    private static partial Regex Reconnecting();
+
+    [GeneratedRegex("authentication failed|no pg_hba.conf entry|does not match")]
     private static partial Regex Permanent();
 
-    [GeneratedRegex("Unable to start Zabbix|please increase|listener failed")]
+    [GeneratedRegex("please increase|listener failed")]
     private static partial Regex Exit();
 
     // Matches after the process id, date and time: an error number of the database layer (Z3001), or a reason to exit.
     [GeneratedRegex(
-        @"^\s*\d+:\d{8}:\d{6}\.\d{3} (\[Z\d{4}\] |.*(?:cannot |does not match|database upgrade|failed"
-        + "|Unable to start Zabbix|please increase|HA manager error|database is read-only))")]
+        @"^\s*\d+:\d{8}:\d{6}\.\d{3} (\[Z\d{4}\] |.*(?:cannot |does not match|failed"
+        + "|please increase|HA manager error|database is read-only))")]
     private static partial Regex Error();
 }

@@ -35,7 +35,6 @@ public sealed class ZabbixServerLogTests
         """;
 
     [Theory]
-    [InlineData("Unable to start Zabbix server due to unsupported PostgreSQL database version (17.12).", "Program")]
     [InlineData("__zbx_shmem_malloc(): please increase CacheSize configuration parameter", "LimitReached")]
     [InlineData("listener failed: bind() for [[-]:10051] failed: [98] Address already in use", "PortInUse")]
     public void The_reason_for_an_exit_comes_before_its_effects(string reason, string kind)
