@@ -181,6 +181,7 @@ internal sealed class TestRun
         await Prerequisites.EnsureEdgeAsync(_phases, _cancellation);
         await Prerequisites.EnsureBrowserAsync(_phases, _cancellation);
         await Prerequisites.EnsureOlderProgramsAsync(_phases, _cancellation);
+        await ZabbixPackages.EnsureAsync(_phases, _cancellation);
         if (HasExtended) await ExtensionPackages.EnsureAsync(_phases, _cancellation);
         if (!HasExtended || _options.Generation is { HasOwnTests: true }) return;
         await Prerequisites.EnsureNfsAsync(_phases, _cancellation);
