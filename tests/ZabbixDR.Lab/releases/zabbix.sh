@@ -26,7 +26,11 @@ install_release() {
         # Zabbix 6.0.14 accepts PostgreSQL up to 15.
         grep -q '^AllowUnsupportedDBVersions=1' $settings || echo AllowUnsupportedDBVersions=1 >>$settings
     fi
+    # Debian's package would start the server, and with it the upgrade.
+    printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d
+    chmod +x /usr/sbin/policy-rc.d
     dpkg --force-confold --install "$packages/$1"/*.deb
+    rm /usr/sbin/policy-rc.d
     systemctl daemon-reload
 }
 
