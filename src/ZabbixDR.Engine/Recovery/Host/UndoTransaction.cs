@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Recovery.Copy;
@@ -69,7 +70,7 @@ internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema 
                 await LoadAsync(mistake, rows, stop).ConfigureAwait(false);
                 results.Add(mistake is ZabbixChange change
                     ? await UndoAsync(change, rows, isAlone: mistakes.Count == 1, stop).ConfigureAwait(false)
-                    : await RestoreAsync((HostMistake)mistake, stop).ConfigureAwait(false));
+                    : await RestoreAsync((HostMistake)mistake, rows, stop).ConfigureAwait(false));
             }
 
             // A preview is the undo itself, so that an older transaction meets the state that the newer ones leave.
@@ -86,11 +87,25 @@ internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema 
         await transaction.SendAsync(start, cancellation).ConfigureAwait(false);
         await transaction.CopyAsync(rows.Old, "deleted (id, number, relname, state, needs, content)", cancellation)
             .ConfigureAwait(false);
-        await transaction.CopyAsync(rows.Version, "old_version", cancellation).ConfigureAwait(false);
     }
 
-    private async Task<UndoResult> RestoreAsync(HostMistake mistake, CancellationToken cancellation)
+    // An upgrade moves columns and fills new tables, such as proxy, item_rtname and trigger_rtdata. Old rows have
+    // missed that, and Zabbix would ignore them, or monitor a host without its proxy.
+    private async Task RequireSameVersionAsync(uint xid, TransactionRows rows, CancellationToken cancellation)
     {
+        var now = await transaction.AskAsync<int>("COPY :\"schema\".dbversion (mandatory) TO STDOUT;\n", cancellation)
+            .ConfigureAwait(false);
+        if (now is [var current] && int.TryParse(rows.Version, CultureInfo.InvariantCulture, out var old)
+            && ZabbixVersion.Of(old) != ZabbixVersion.Of(current))
+        {
+            throw ChangeErrors.OfOtherVersion(xid, ZabbixVersion.Of(old), ZabbixVersion.Of(current));
+        }
+    }
+
+    private async Task<UndoResult> RestoreAsync(
+        HostMistake mistake, TransactionRows rows, CancellationToken cancellation)
+    {
+        await RequireSameVersionAsync(mistake.Xid, rows, cancellation).ConfigureAwait(false);
         var losses = await transaction.AskAsync<HostMistake.Loss>(s_examineDeleted, cancellation).ConfigureAwait(false);
         var (wanted, others, isEverything) = mistake.Choose(losses);
         await RequireClearAsync(mistake, Choose(wanted, others, isEverything) + s_restoreDeleted, cancellation)
@@ -119,6 +134,7 @@ internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema 
                 throw ChangeErrors.ChangeOnlyCreates(change.Xid, "it only inserted rows");
         }
 
+        await RequireSameVersionAsync(change.Xid, rows, cancellation).ConfigureAwait(false);
         await transaction.AskAsync(s_examineDeleted, cancellation).ConfigureAwait(false);
         var conflicts = await transaction
             .AskAsync<string>(Choose([], [], isEverything: true) + s_findConflicts, cancellation).ConfigureAwait(false);

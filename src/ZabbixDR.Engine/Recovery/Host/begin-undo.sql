@@ -14,7 +14,6 @@ CREATE TEMP TABLE inserted (number int, relname text, content jsonb, key jsonb);
 CREATE TEMP TABLE changes (id int, name text, new jsonb);
 CREATE TEMP TABLE restored (relname text, operation int, content jsonb);
 CREATE TEMP TABLE warnings (warning text);
-CREATE TEMP TABLE old_version (mandatory int);
 CREATE TEMP TABLE primary_keys (relname text, columns text[]);
 CREATE TEMP TABLE old_keys (id int, relname text, key jsonb);
 CREATE TEMP TABLE pairs (id int, content jsonb);

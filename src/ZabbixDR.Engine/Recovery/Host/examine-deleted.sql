@@ -69,16 +69,6 @@ SELECT format('LOCK TABLE %s IN SHARE UPDATE EXCLUSIVE MODE', relation) FROM use
 SELECT json_agg(relation::text) AS tables FROM used \gset
 @refuse-functions@
 
--- An upgrade moves columns and fills new tables, such as proxy, item_rtname and trigger_rtdata. Old rows have missed
--- that, and Zabbix would ignore them, or monitor a host without its proxy.
-SELECT format('DO %L', format('BEGIN RAISE EXCEPTION ''%%'', %L; END', format(
-    'The transaction is from Zabbix %s.%s, and its rows do not fit the tables of Zabbix %s.%s. Make the objects anew. '
-        || 'Restore-PgTable with -NewName shows the old rows.',
-    old / 100, old % 100, new / 100, new % 100)))
-FROM (SELECT mandatory / 10000 FROM old_version) copy (old),
-    (SELECT mandatory / 10000 FROM :"schema".dbversion) now (new)
-WHERE old <> new \gexec
-
 -- Columns that are new since get their default if it is a constant: a superuser must not compute the owner's defaults.
 -- Zabbix finds out itself whether a host is in maintenance.
 UPDATE deleted SET content = constants || CASE deleted.relname WHEN 'hosts'

@@ -22,6 +22,13 @@ internal static class ChangeErrors
         NameList.Of(obstacles, MostNames),
         "Rename or delete the newer object in the frontend, or undo its change first.");
 
+    // Release 1.2.0 has this id for it, and scripts may test it.
+    public static DrException OfOtherVersion(uint transaction, Version old, Version current) => Of(
+        transaction,
+        $"it is from Zabbix {old}, and its rows do not fit the tables of Zabbix {current}",
+        "Create the objects again in the frontend. Restore-PgTable with -NewName shows the old rows.",
+        id: "CommandFailed");
+
     /// <error>The change only created objects.</error>
     public static DrException ChangeOnlyCreates(uint transaction, string what) =>
         Of(transaction, what, "Leave it out. If the new objects are the mistake, delete them in Zabbix's frontend.");
