@@ -82,6 +82,9 @@ public sealed class ServiceWatch
         return new WaitReport(
             reports.Any(report => report.HasProgress),
             [.. reports.SelectMany(report => report.Errors)],
-            lost.Exists(one => !one.HasAlternative || lost.Count == _services.Count));
+            lost.Exists(one => !one.HasAlternative || lost.Count == _services.Count))
+        {
+            Activity = reports.Select(report => report.Activity).FirstOrDefault(text => text is not null),
+        };
     }
 }

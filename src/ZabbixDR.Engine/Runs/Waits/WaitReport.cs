@@ -6,6 +6,9 @@ namespace ZabbixDR.Engine.Runs.Waits;
 /// <param name="IsHopeless">Whether the wait cannot end before somebody fixes one of the errors.</param>
 internal sealed record WaitReport(bool HasProgress, IReadOnlyList<string> Errors, bool IsHopeless)
 {
+    /// <summary>The progress in words, where a service reports it.</summary>
+    public string? Activity { get; init; }
+
     /// <summary>Nothing was seen.</summary>
     public static WaitReport Nothing { get; } = new(false, [], false);
 }

@@ -78,10 +78,16 @@ internal sealed class WaitWatch(string what, string? node, IProgress<OperationMe
 
         async Task<bool> IsHopelessAsync()
         {
+            var activity = Last.Activity;
             Last = await AskAsync(ReadServices, over).ConfigureAwait(false) ?? WaitReport.Nothing;
             if (Last.IsHopeless)
             {
                 return true;
+            }
+
+            if (Last.Activity is { } news && news != activity)
+            {
+                messages?.Report(new OperationMessage(IsWarning: false, news) { IsNotice = true });
             }
 
             // Times and process ids do not make an error a new one.

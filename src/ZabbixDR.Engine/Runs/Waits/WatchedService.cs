@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Runs.Waits;
 
@@ -14,6 +15,7 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
     private const int Repeats = 3;
 
     private static readonly TimeSpan s_recent = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan s_longestPatch = TimeSpan.FromDays(7);
 
     private readonly HashSet<string> _permanent = new(StringComparer.Ordinal);
     private UnitTraffic? _traffic;
@@ -45,6 +47,12 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
     /// <summary>Evaluates a reading together with the earlier ones.</summary>
     internal WaitReport Evaluate(string unit, ServiceError? error, bool hasProgress, bool isDown)
     {
+        if (!isDown && error?.Start is { State: ZabbixStartState.Upgrading } upgrade)
+        {
+            var text = $"Zabbix on {node.Name} is upgrading the database: {upgrade.Percent}% of the patches are done.";
+            return new(HasProgress: true, [], IsHopeless: false) { Activity = text };
+        }
+
         // A standby that cannot stream would follow a busy primary through the archive forever.
         hasProgress &= error is not { IsOfStream: true } || error == _last;
         _beforeWait = _wasRead ? _beforeWait : error;
@@ -87,10 +95,18 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
         var unit = _log.Unit;
         var error = await (_log with { IgnoresStream = IgnoresStream })
             .ReadErrorAsync(node, s_recent, isRestarting: true, cancellation).ConfigureAwait(false);
+        if (role == NodeRole.ZabbixServer && error is null)
+        {
+            // A patch of a large table logs nothing for hours.
+            var earlier = await _log.ReadErrorAsync(node, s_longestPatch, isRestarting: false, cancellation)
+                .ConfigureAwait(false);
+            error = earlier?.Start?.State == ZabbixStartState.Upgrading ? earlier : null;
+        }
+
         if (role == NodeRole.ZabbixServer && error is not null)
         {
             var remedy = ZabbixServerLog.RemedyFor(error, deployment.Topology);
-            error = error with { Line = $"{error.Line}. {remedy}" };
+            error = error with { Line = $"{error.Line.TrimEnd('.')}. {remedy}" };
         }
 
         if (!isAwaited)

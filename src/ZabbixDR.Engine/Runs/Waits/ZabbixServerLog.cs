@@ -80,7 +80,8 @@ internal static partial class ZabbixServerLog
     /// <summary>The same for a start; null if the server has got past its database.</summary>
     public static string? RemedyFor(ZabbixStartLog? start) => start?.State switch
     {
-        ZabbixStartState.Upgrading => "Zabbix is upgrading its database. Wait, and do not restart it.",
+        ZabbixStartState.Upgrading => "Zabbix has begun to upgrade its database. While it runs, wait. If it has "
+            + "stopped, a start continues the upgrade.",
         ZabbixStartState.UpgradeFailed => "The upgrade has stopped halfway. Correct the error, and start the new "
             + "version again, which continues the upgrade. Or roll back: see zabbix-upgrade.md.",
         ZabbixStartState.UpgradeRefused => "The database's schema is older than Zabbix's packages. Install the old "

@@ -82,6 +82,14 @@ public sealed class WaitWatchTests
     }
 
     [Fact]
+    public async Task Progress_in_words_is_shown_as_a_notice()
+    {
+        await WorkAsync(Watch(new(true, [], false) { Activity = "40%" }), 2 * s_limit, passing: 2 * s_limit);
+
+        Assert.True(await _said.Task is { Text: "40%", IsNotice: true });
+    }
+
+    [Fact]
     public Task Work_without_progress_ends_at_its_limit() => Assert.ThrowsAnyAsync<OperationCanceledException>(
         () => WorkAsync(Watch(s_stuck), 2 * s_limit, passing: s_limit));
 

@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Recovery.Steps.Systemd;
 using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Tests.Nodes;
 using ZabbixDR.Engine.Tests.Recovery;
+using ZabbixDR.Engine.Tests.Zabbix;
 
 namespace ZabbixDR.Engine.Tests.Runs.Waits;
 
@@ -149,6 +150,22 @@ public sealed class WatchedServiceTests
             .Select(time => service.Evaluate("patroni", new($"{time} FATAL", true), hasProgress, isDown: false));
 
         Assert.Equal(expected, reports.ToList()[^1].IsHopeless);
+    }
+
+    [Fact]
+    public void An_upgrade_of_Zabbix_is_progress_until_a_patch_fails()
+    {
+        var service = new WatchedService(null!, s_node, NodeRole.ZabbixServer, isAwaited: true);
+        WaitReport Read(string log, bool isDown) =>
+            service.Evaluate("zabbix-server", ZabbixServerLog.ErrorIn(log), hasProgress: false, isDown);
+
+        var running = Read(ZabbixStartLogTests.Upgrading(), isDown: false);
+        var failed = Enumerable.Range(0, 3).Select(_ => Read(ZabbixStartLogTests.Recorded("view"), true)).ToList()[^1];
+
+        Assert.True(running is { HasProgress: true, Errors: [] });
+        Assert.Contains("40%", running.Activity, StringComparison.Ordinal);
+        Assert.True(failed.IsHopeless);
+        Assert.Matches("06010097.*DETAIL:  view report_a", Assert.Single(failed.Errors));
     }
 
     [Fact]
