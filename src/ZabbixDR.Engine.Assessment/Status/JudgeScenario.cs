@@ -56,6 +56,7 @@ public static class JudgeScenario
     private static readonly (Layouts, Func<Situation, ScenarioDraft?>)[] s_faults =
     [
         (Layouts.Cluster, LostCompanion.StopsMonitoring),
+        (Layouts.Both, ZabbixUpgrade.Judge),
         (Layouts.Both, LostZabbix.StopsMonitoring),
         (Layouts.Cluster, LostSite.Judge),
         (Layouts.Cluster, LostQuorum.Judge),
@@ -131,6 +132,7 @@ public static class JudgeScenario
         var scenario = FirstOf(s_outages)
             ?? (FirstOf(s_faults) is { } fault ? LostZabbix.NameOutageFirst(now, fault) : Healthy(now));
         scenario = BlockedServices.WithoutBlockedStart(now, scenario);
+        scenario = ZabbixUpgrade.WithWarning(now, scenario);
         scenario = BlockedBackups.WithoutRefusedBackup(now, scenario);
         return state.Topology.Postgres?.MonitorUser is null || scenario.IsHealthy
             ? scenario

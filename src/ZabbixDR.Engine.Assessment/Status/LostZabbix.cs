@@ -141,12 +141,18 @@ internal static class LostZabbix
 
     // A server that only has to be started comes first, and then one that names its cause.
     private static IEnumerable<ZabbixReading> Missing(DeploymentState state) => state.Zabbix.Unreported
-        .OrderByDescending(one => state.Node(one.Name).Service(NodeRole.ZabbixServer)?.ActiveState == "inactive")
+        .OrderBy(one => state.Node(one.Name).Service(NodeRole.ZabbixServer)?.Fit.Value is { Fits: false })
+        .ThenByDescending(one => state.Node(one.Name).Service(NodeRole.ZabbixServer)?.ActiveState == "inactive")
         .ThenByDescending(one => Causes.RemedyOf(state, one.Name, NodeRole.ZabbixServer) is not null);
 
     private static ScenarioDraft OfServer(Situation now, ZabbixReading server)
     {
         var (state, primary) = (now.State, now.State.Primary!.Name);
+        if (ZabbixUpgrade.OfServer(now, state.Node(server.Name)) is { } differs)
+        {
+            return differs;
+        }
+
         var title = IsOutage(state) && state.Zabbix.Unreported.Count == state.Readings.Zabbix.Count
             && state.Readings.Zabbix.Count > 1
             ? $"No Zabbix server reports; repair the one on {server.Name} first"

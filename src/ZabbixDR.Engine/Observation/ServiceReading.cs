@@ -6,6 +6,7 @@ using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Topology;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Observation;
 
@@ -65,6 +66,9 @@ internal sealed record ServiceReading(NodeRole Role, string Unit, string ActiveS
 
     /// <summary>Read for a running Patroni whose server neither leads nor follows; null if it is not known.</summary>
     public Diagnosis.ServerProgress? Progress { get; init; }
+
+    /// <summary>Read for a Zabbix server that may be started next.</summary>
+    public Fact<SchemaFit> Fit { get; init; }
 
     public bool IsStopped => ActiveState is "inactive" or "failed";
 

@@ -145,7 +145,7 @@ public static class ZabbixDatabase
     {
         try
         {
-            var text = await ReadFailoverDelayTextAsync(session, schema, cancellation).ConfigureAwait(false);
+            var text = await ReadSettingAsync(session, schema, "ha_failover_delay", cancellation).ConfigureAwait(false);
             return ZabbixDuration.Parse(text ?? "") ?? throw ZabbixUnreadable(
                 node, session.Connection.Database, $"ha_failover_delay is '{text}'", null);
         }
@@ -156,16 +156,16 @@ public static class ZabbixDatabase
         }
     }
 
-    // The value is a column of table config in 6.0 and 7.0, and a row of table settings since 7.4.
-    private static async Task<string?> ReadFailoverDelayTextAsync(
-        PostgresSession session, ZabbixSchema schema, CancellationToken cancellation)
+    // A setting is a column of table config in 6.0 and 7.0, and a row of table settings since 7.4.
+    internal static async Task<string?> ReadSettingAsync(
+        PostgresSession session, ZabbixSchema schema, string name, CancellationToken cancellation)
     {
         try
         {
-            var delays = await session.CopyAsync(
-                $"{schema.Quoted}.config", "ha_failover_delay", row => row.Read<string>(), cancellation)
+            var values = await session
+                .CopyAsync($"{schema.Quoted}.config", name, row => row.Read<string>(), cancellation)
                 .ConfigureAwait(false);
-            return delays is [var delay, ..] ? delay : null;
+            return values is [var value, ..] ? value : null;
         }
         catch (DrException error) when (StateOf(error) is TableMissing or ColumnMissing)
         {
@@ -174,7 +174,7 @@ public static class ZabbixDatabase
                 "name, value_str",
                 row => (Name: row.Read<string>(), Value: row.Read<string>()),
                 cancellation).ConfigureAwait(false);
-            return settings.FirstOrDefault(setting => setting.Name == "ha_failover_delay").Value;
+            return settings.FirstOrDefault(setting => setting.Name == name).Value;
         }
     }
 

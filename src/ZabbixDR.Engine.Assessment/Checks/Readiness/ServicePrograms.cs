@@ -31,8 +31,9 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
 
     public override string Tries => "Starts Patroni, PostgreSQL's programs, etcd, PgBouncer, pgBackRest and the Zabbix "
         + "server under each service's account to get their versions. Compares PostgreSQL with its data "
-        + "directory, etcd with the running members, pgBackRest with PostgreSQL, Zabbix with its database and with "
-        + "the versions that ZabbixDR knows, and the nodes with each other.";
+        + "directory, etcd with the running members, pgBackRest with PostgreSQL, Zabbix with its schema and with "
+        + "the versions that ZabbixDR knows, and the nodes with each other. Compares PostgreSQL and TimescaleDB with "
+        + "the limits that Zabbix recorded at its last start.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.OnlyObserves(topology);
 
@@ -76,7 +77,7 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
         {
             InstalledService.Postgres => AgainstDataDirectory(state, node, service),
             InstalledService.Etcd => AgainstRunningEtcd(state, node, version),
-            InstalledService.Zabbix => AgainstSchema(node, version, service.DataVersion),
+            InstalledService.Zabbix => AgainstDatabase(state, node, service),
             InstalledService.PgBackRest =>
                 AgainstPostgres(state, node, version) ?? AgainstOthers(state, all, one, version),
             _ => AgainstOthers(state, all, one, version),
@@ -118,21 +119,32 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
         };
     }
 
-    private static DrCheck? AgainstSchema(string? node, Version version, Fact<Version> schema)
+    private static DrCheck? AgainstDatabase(DeploymentState state, string? node, InstalledService service)
     {
-        if (schema.Value is not { } database)
+        var (schema, text) = (service.DataVersion.Value, service.Programs[0].Text);
+        if (schema is not null && SchemaFit.Of(text, schema) is { Fits: false } fit)
         {
-            var why = schema.Unknown?.Finding ?? "no server has Zabbix's tables";
+            var remedy = fit.RemedyOn(node, state.Topology.NodesWith(NodeRole.ZabbixServer).Count() > 1);
+            return Verdict.Fail(node, $"{fit.Schema}", fit.Release, fit.Finding, remedy);
+        }
+
+        if (schema is null || service.Limits.Unknown is not null)
+        {
+            var why = (service.DataVersion.Unknown ?? service.Limits.Unknown)?.Finding ?? "no server has its tables";
             var finding = $"the Zabbix server's version cannot be compared with the database's: {why}";
             return Verdict.Unknown(node, finding, "See Get-DrScenario.");
         }
 
-        return version.ToString(2) == database.ToString(2) ? AgainstModule(node, database) : Verdict.Fail(
-            node,
-            database.ToString(2),
-            $"{version}",
-            $"the Zabbix server would next start with version {version}, but the database has {database.ToString(2)}",
-            $"Install Zabbix {database.ToString(2)} on {node}, or upgrade all servers and the database together.");
+        return service.Limits.Value switch
+        {
+            { Refused: { } refused } => Verdict.Fail(
+                node, refused.Limit, refused.Version, $"at its next start, {refused.Finding}", refused.Remedy),
+            { RefusedAfterUpdate: { } next } => Verdict.Warn(
+                node, next.Limit, next.Version, $"after ALTER EXTENSION UPDATE, {next.Finding}", next.Remedy),
+            { IsRecorded: false } => AgainstModule(node, schema) ?? Verdict.Pass(
+                node, "a compatible version", $"{text}; it has not recorded which versions of PostgreSQL it accepts"),
+            _ => AgainstModule(node, schema),
+        };
     }
 
     private static DrCheck? AgainstModule(string? node, Version schema) => ZabbixVersion.IsKnown(schema)

@@ -23,6 +23,9 @@ internal sealed record UnitEnablement(string Unit, string LoadState, string File
 /// <summary>Each service comes back after a reboot.</summary>
 internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
 {
+    private const string BeforeZabbix =
+        "Make sure that service.programs passes first: a newer Zabbix upgrades the database when it starts. ";
+
     private const string Expected = "enabled";
 
     // At boot, this unit starts each Debian instance whose start.conf says auto (postgresql-generator).
@@ -123,7 +126,8 @@ internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
             Expected,
             unit.FileState,
             $"{unit.Unit} is {unit.FileState}, so it does not start after a reboot",
-            $"On {node}, run: systemctl enable {unit.Unit}"),
+            $"{(unit.Unit.Contains("zabbix", StringComparison.Ordinal) ? BeforeZabbix : "")}"
+                + $"On {node}, run: systemctl enable {unit.Unit}"),
 
         // Within the failover delay after a crash, Zabbix takes its own row in ha_node for a duplicate node. It then
         // ends with exit code 0, after which the packaged units do not restart it.

@@ -5,7 +5,8 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// <summary>One Zabbix server is active. If there are several, another one is a standby.</summary>
 internal sealed class ZabbixServers : StateCheck
 {
-    private const string Remedy = "Start zabbix-server on the node, and see its log. Get-ZabbixHaNode shows each node.";
+    private const string Remedy = "Run Get-DrScenario before you start zabbix-server: it shows the cause, and whether "
+        + "a start would upgrade the database. Get-ZabbixHaNode shows each node.";
 
     public override string Id => "zabbix.servers";
 

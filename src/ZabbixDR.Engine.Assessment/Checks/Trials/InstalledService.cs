@@ -27,6 +27,9 @@ internal sealed record InstalledService(IReadOnlyList<ProgramReading> Programs)
     /// <summary>The version of the data that it will open: PG_VERSION, or that of Zabbix's schema.</summary>
     public Fact<Version> DataVersion { get; init; }
 
+    /// <summary>Read for a Zabbix server.</summary>
+    public Fact<DatabaseLimits> Limits { get; init; }
+
     /// <summary>Reads all services of all nodes.</summary>
     public static Task<NodeFact<InstalledService>[]> ReadAllAsync(
         DeploymentSession deployment, DeploymentState state, CancellationToken stop)
@@ -63,7 +66,18 @@ internal sealed record InstalledService(IReadOnlyList<ProgramReading> Programs)
             await OfRole(node, NodeRole.ZabbixServer, "zabbix_server").ConfigureAwait(false) with
             {
                 DataVersion = await schema.Value.ConfigureAwait(false),
+                Limits = SourceOf(state) is { } server
+                    ? await DrException.TryAsync(() => ReadLimitsAsync(node, server)).ConfigureAwait(false)
+                    : default(Fact<DatabaseLimits>),
             };
+
+        async Task<DatabaseLimits> ReadLimitsAsync(INode node, ServerReading server)
+        {
+            var limits = await deployment.Postgres
+                .ReadInAsync(nodes.Get(server.Name), null, DatabaseLimits.ReadAsync, stop).ConfigureAwait(false);
+            var startup = await ServiceFiles.ZabbixAsync(topology, node, stop).ConfigureAwait(false);
+            return limits with { AllowsUnsupported = startup["AllowUnsupportedDBVersions"] == "1" };
+        }
     }
 
     private static async Task<InstalledService> OfUnitAsync(
@@ -108,10 +122,13 @@ internal sealed record InstalledService(IReadOnlyList<ProgramReading> Programs)
         };
     }
 
+    private static ServerReading? SourceOf(DeploymentState state) =>
+        state.Primary ?? state.Servers.FirstOrDefault(one => one.HaNodes.Value is not null);
+
     private static async Task<Fact<Version>> ReadSchemaAsync(
         DeploymentSession deployment, DeploymentState state, CancellationToken stop)
     {
-        if ((state.Primary ?? state.Servers.FirstOrDefault(one => one.HaNodes.Value is not null)) is not { } server)
+        if (SourceOf(state) is not { } server)
         {
             return default;
         }

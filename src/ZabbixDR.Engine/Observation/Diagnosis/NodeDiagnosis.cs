@@ -7,6 +7,7 @@ using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Topology;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Observation.Diagnosis;
 
@@ -139,6 +140,12 @@ internal sealed class NodeDiagnosis(DeploymentSession deployment, DeploymentStat
                 .ConfigureAwait(false);
         }
 
+        if (service.Role == NodeRole.ZabbixServer && state.Primary is { } primary
+            && (service.IsStopped || service.HasJustRestarted || zabbix.Unreported.Any(one => one.Name == node.Name)))
+        {
+            service = await WithFitAsync(service, deployment.Nodes.Get(primary.Name)).ConfigureAwait(false);
+        }
+
         if (service is { Role: NodeRole.Etcd, Error.Value.Kind: FaultKind.Certificate })
         {
             service = await WithCertificateFaultAsync(service).ConfigureAwait(false);
@@ -152,6 +159,17 @@ internal sealed class NodeDiagnosis(DeploymentSession deployment, DeploymentStat
         return service with { ClosedPort = await port.ConfigureAwait(false) };
 
         bool IsOther(NodeReading other) => other.Name != node.Name;
+    }
+
+    private async Task<ServiceReading> WithFitAsync(ServiceReading zabbix, INode primary)
+    {
+        var fit = await deadline.AskAsync<SchemaFit>(node.Name, "Comparing Zabbix with its database", async stop =>
+            await ZabbixVersion.ReadAsync(deployment.Postgres, primary, stop).ConfigureAwait(false) is { } schema
+                ? (await SchemaFit.ReadAsync(node, zabbix.Unit, schema, stop).ConfigureAwait(false))!
+                : null!).ConfigureAwait(false);
+        return zabbix.Error.Value?.Start is { } start && fit.Value?.IsOf(start) is false
+            ? zabbix with { Fit = fit, Error = default }
+            : zabbix with { Fit = fit };
     }
 
     // A peer that rejects a member's certificate tells it only "bad certificate". The files say why.

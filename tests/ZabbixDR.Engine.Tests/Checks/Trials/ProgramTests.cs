@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Tests.Observation;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Tests.Checks.Trials;
 
@@ -70,6 +71,51 @@ public sealed class ProgramTests
     }
 
     [Theory]
+    [InlineData("7.0.22", "6.1", "Fail", "stopped halfway.*Correct the error")]
+    [InlineData("6.0.14", "6.1", "Fail", "stopped halfway.*Install the new version")]
+    [InlineData("8.0.0beta1", "7.5", "Warn", "does not know the tables")]
+    public void A_schema_between_two_releases_is_no_version_to_install(
+        string release, string schema, string status, string text)
+    {
+        var check = Assert.Single(
+            Evaluate(new SampleDeployment(), On(A, InstalledService.Zabbix, $"z (Zabbix) {release}", schema)));
+
+        Assert.Matches($"^{status} .*{text}", $"{check.Status} {check.Finding} {check.Remediation}");
+    }
+
+    [Theory]
+    [InlineData("18.4", "2.23.1", "2.23.1", false, "Pass")]
+    [InlineData("19.0", null, null, false, "Fail.*PostgreSQL 19.0: it supports up to 18.x")]
+    [InlineData("19.0", "2.29.1", "2.29.1", true, "Pass")]
+    [InlineData("12.9", null, null, false, "Fail.*13.0 and later.*AllowUnsupportedDBVersions=1")]
+    [InlineData("10.8", null, null, true, "Fail.*does not help")]
+    [InlineData("17.12", "2.24.0", "2.24.0", false, "Fail.*TimescaleDB 2.24.0: it supports up to 2.23")]
+    [InlineData("17.12", "2.9.0", "2.19.3", false, "Fail.*TimescaleDB 2.9.0: it supports 2.13.0 and later")]
+    [InlineData("17.12", "2.19.3", "2.29.1", false, "Warn.*after ALTER EXTENSION UPDATE.*2.29.1")]
+    public void The_database_must_be_within_the_limits_that_Zabbix_has_recorded(
+        string postgres, string? timescale, string? packaged, bool isAllowed, string expected)
+    {
+        // SELECT dbversion_status FROM config, after a start of Zabbix 7.0.22, without the fields on compression.
+        const string Status =
+            """[{"database":"PostgreSQL","current_version":"17.12","min_version":"10.9","max_version":"18.x","history"""
+            + """_pk":1,"min_supported_version":"13.0","flag":0},{"database":"timescaledb","current_version":"2.29."""
+            + """1","min_version":"2.0.1","max_version":"2.23","min_supported_version":"2.13.0","flag":7}]""";
+        var extension = timescale is null ? null : new PgExtension("timescaledb", timescale, packaged);
+
+        var check = WithLimits(new(Status, postgres, extension) { AllowsUnsupported = isAllowed });
+
+        Assert.Matches($"^{expected}", $"{check.Status} {check.Finding} {check.Remediation}");
+    }
+
+    [Fact]
+    public void Without_recorded_limits_the_check_passes_and_says_so()
+    {
+        var check = WithLimits(new("", "19.0", null));
+
+        Assert.Matches("^Pass .*has not recorded", $"{check.Status} {check.Actual}");
+    }
+
+    [Theory]
     [InlineData("3.5.25", CheckStatus.Pass)]
     [InlineData("3.6.6", CheckStatus.Warn)]
     [InlineData("3.4.23", CheckStatus.Fail)]
@@ -96,6 +142,14 @@ public sealed class ProgramTests
 
         Assert.Equal((CheckStatus.Fail, B), (check.Status, check.Node));
         Assert.Contains("/bin/pg_rewind is missing", check.Finding, StringComparison.Ordinal);
+    }
+
+    private static DrCheck WithLimits(DatabaseLimits limits)
+    {
+        var zabbix = On(A, InstalledService.Zabbix, "zabbix_server (Zabbix) 7.0.22", "7.0").Fact.Value!;
+        return Assert.Single(Evaluate(
+            new SampleDeployment(),
+            new NodeFact<InstalledService>(A, InstalledService.Zabbix, new(zabbix with { Limits = new(limits) }))));
     }
 
     private static NodeFact<InstalledService> On(string node, string service, string said, string? data = null) =>
