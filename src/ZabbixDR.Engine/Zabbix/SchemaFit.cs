@@ -53,7 +53,7 @@ internal sealed record SchemaFit(string Release, Version Schema)
 
     public string RemedyOn(string? node, bool hasHa)
     {
-        var start = hasHa ? $"stop all Zabbix servers, and start that on {node} without HANodeName" : "start Zabbix";
+        var start = hasHa ? $"start Zabbix on {node} alone, without HANodeName for that one start" : "start Zabbix";
         var choice = (IsHalfway, Program > Schema) switch
         {
             (true, true) => $"Correct the error in Zabbix's log, and then {start}: that continues the upgrade. "

@@ -62,7 +62,8 @@ public sealed class ZabbixStartLogTests
     }
 
     [Fact]
-    public void A_completed_upgrade_is_no_error() => Assert.Null(ZabbixServerLog.ErrorIn(Recorded("upgrade")));
+    public void A_completed_upgrade_ends_the_errors_of_its_earlier_attempts() =>
+        Assert.Null(ZabbixServerLog.ErrorIn(Recorded("view") + Recorded("upgrade"), isRestarting: true));
 
     [Fact]
     public void An_upgrade_that_has_lost_its_database_shows_that_error() => Assert.Equal(

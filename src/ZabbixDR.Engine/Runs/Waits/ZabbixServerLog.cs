@@ -137,7 +137,7 @@ internal static partial class ZabbixServerLog
     [GeneratedRegex(@"\n(?<=\[Z300\d\] .*\n)((LINE \d+: .*|[\t ]*\^|\t?DETAIL:  .*)\n)*\t?(?=HINT:  )")]
     private static partial Regex Hint();
 
-    [GeneratedRegex(Start + @"|database connection re-established|Got signal \[signal:15")]
+    [GeneratedRegex(Start + @"|database connection re-established|upgrade fully completed|Got signal \[signal:15")]
     private static partial Regex Recovered();
 
     // These are about one monitored object, and quote its values.
