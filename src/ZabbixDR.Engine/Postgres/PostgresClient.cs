@@ -101,7 +101,7 @@ public class PostgresClient(PostgresSettings settings)
         ReadInAsync(node, null, (session, _) => read(session), cancellation);
 
     /// <summary>Reads from a database, by default Zabbix's. The checks of one run take turns in one session.</summary>
-    internal async Task<T> ReadInAsync<T>(
+    internal virtual async Task<T> ReadInAsync<T>(
         INode node,
         string? database,
         Func<PostgresSession, CancellationToken, Task<T>> read,

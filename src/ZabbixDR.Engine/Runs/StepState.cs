@@ -8,6 +8,9 @@ internal sealed record StepState(bool IsDone, string Detail)
     /// <summary>The fact that marks a step as incomplete. As a fact, earlier versions can read it.</summary>
     public const string IncompleteFact = "incomplete";
 
+    /// <summary>The fact with a task for the user that only the step's work could find.</summary>
+    public const string ToDoFact = "toDo";
+
     /// <summary>Whether a part of the step has failed, without which the run continues.</summary>
     public bool IsIncomplete => Facts.ContainsKey(IncompleteFact);
 

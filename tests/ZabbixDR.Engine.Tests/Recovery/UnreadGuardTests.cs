@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Recovery.PointInTime.Examination;
+using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Tests.Nodes;
 using ZabbixDR.Engine.Zabbix;
 

@@ -19,9 +19,11 @@ internal sealed record AdvisedRebuild(ClusterRestoreRequest Request, string? Dec
     {
         if (run.Plan.Request is not ClusterRestoreRequest request)
         {
-            return run.Plan.Request is HostFilesRequest { IsOfPast: true }
-                ? Plain with { Decision = "It had a target in the past. If you still want that, add it again." }
-                : Plain;
+            var files = run.Plan.Request as HostFilesRequest;
+            AdvisedRebuild again = new(Plain.Request with { LeaveZabbixStopped = files?.LeaveZabbixStopped is true });
+            return files is { IsOfPast: true }
+                ? again with { Decision = "It had a target in the past. If you still want that, add it again." }
+                : again;
         }
 
         // Data that the run has recovered is on a new timeline, which the archive does not have.

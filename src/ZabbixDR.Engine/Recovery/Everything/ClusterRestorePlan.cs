@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
+using ZabbixDR.Engine.PgBackRest.Keeping;
 using ZabbixDR.Engine.Recovery.Everything.Surviving;
 using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
@@ -142,6 +143,7 @@ public static class ClusterRestorePlan
                 new("recovered on", $"{facts.Target.Node.Name}, {facts.Target.DataDirectory}"),
                 .. RebuildLayout.Of(deployment.Topology).Observed(facts),
                 .. EmptyInstance.Observed(state),
+                .. facts.Notices,
                 .. RebuildNotices.OfRenewal(deployment.Topology, steps),
             ],
         };
@@ -167,8 +169,7 @@ public static class ClusterRestorePlan
             || (replicas.Count > 0 && facts.Path.Use is { IsReplicaSetDamaged: true } or { NeedsUpgrade: true });
         var backupRepository = (needsReplicaSet ? facts.Path.Use.OfReplicas : null) ?? set.Repository;
         var backupNode = RepositoryHost.Of(deployment, backupRepository) ?? target.Node;
-        var backup = FinalSteps.BackUp(deployment, backupNode, backupRepository, set.DatabaseSize, run);
-        backup = facts.Path.Use.NeedsUpgrade ? backup.AfterUpgrade(deployment, backupNode) : backup;
+        var canKeep = RepositoryHost.Demand(topology, backupRepository).KeepsBackups;
         var cluster = string.Join(',', facts.Members.Select(member => member.InitialCluster));
         List<INode> servers = [target.Node, .. replicas.Select(one => one.Node)];
         IEnumerable<DrPlanStep?> steps =
@@ -214,6 +215,7 @@ public static class ClusterRestorePlan
                     Checkpoint = facts.StartsAt?.ToString(),
                     MayMiss = facts is { MayMissCommits: true, StartsAt: null },
                     AcceptsDamage = facts.AcceptsDamage,
+                    ComparesZabbix = true,
                 },
                 SetServicePasswords
                     .Plan(target.Node, server, layout.PatroniNodes(facts), facts.Zabbix.Select(one => one.Node))
@@ -231,11 +233,15 @@ public static class ClusterRestorePlan
             .. PlanSteps.InParallel(deployment.Nodes.All.Where(RecordItems.IsFor)
                 .Select(node => RecordItems.Plan(node, target.Node, run))),
             .. Start(node => node.Name == target.Node.Name),
-            .. PlanSteps.InParallel(
-                facts.Zabbix.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, PrimaryIsUp))),
+            facts.Zabbix.Count == 0
+                ? null
+                : CompareZabbixSchema.Plan(target.Node, BackUp(canKeep ? new(null, "before-upgrade") : null)),
+            .. PlanSteps.InParallel(facts.Zabbix.Select(DrPlanStep (server) => facts.LeavesZabbixStopped
+                ? LiftFence.UntilStart(server.Node, server.Unit, enablesAlways: true)
+                : UnfenceUnit.Plan(server.Node, server.Unit, PrimaryIsUp))),
 
             // 4. Take a full backup on the new timeline. Then Patroni builds the replicas from it.
-            backup with { Primary = target.Node.Name },
+            BackUp(keep: null),
             .. PlanSteps.InParallel([
                 .. replicas.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, BuildsReplica)),
                 .. Start(node => replicas.Any(server => server.Node.Name == node.Name)),
@@ -243,10 +249,11 @@ public static class ClusterRestorePlan
             ]),
             .. replicas.SelectMany(server => LinkWal.OfStandby(server, LayoutOf(server), target.Node)),
             .. PlanSteps.InParallel([
-                facts.Zabbix.Count == 0 ? null : WaitForZabbix.Plan(),
+                facts.Zabbix.Count == 0 || facts.LeavesZabbixStopped ? null : WaitForZabbix.Plan(),
 
                 // 5. Start all services at each boot from now on, and clean up.
-                .. facts.Units.GroupBy(service => service.Node, service => service.Unit)
+                .. facts.Units.Except(facts.LeavesZabbixStopped ? facts.Zabbix : [])
+                    .GroupBy(service => service.Node, service => service.Unit)
                     .Select(units => EnableUnits.Plan("enable", units.Key, [.. units])),
                 .. facts.Members.Select(RemoveDropIn.Tidy),
                 .. facts.Layouts.Select(host => VerifyLayout.Plan(host.Node, host.Layout)),
@@ -256,6 +263,13 @@ public static class ClusterRestorePlan
             CommitTestMessage.Plan(servers, postgres, run),
         ];
         return [.. steps.OfType<DrPlanStep>()];
+
+        TakeFullBackup BackUp(KeepMark? keep)
+        {
+            var step = FinalSteps.BackUp(deployment, backupNode, backupRepository, set.DatabaseSize, run, keep);
+            step = facts.Path.Use.NeedsUpgrade ? step.AfterUpgrade(deployment, backupNode) : step;
+            return step with { Primary = target.Node.Name };
+        }
 
         // The link of the old data may be newer than the archive.
         IEnumerable<LayoutEntry> LayoutOf(ServerToRecover server) =>

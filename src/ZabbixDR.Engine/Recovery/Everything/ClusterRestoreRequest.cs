@@ -59,9 +59,17 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool AcceptDamage { get; init; }
 
+    /// <summary>Whether neither the rebuild nor a reboot starts the Zabbix servers.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LeaveZabbixStopped { get; init; }
+
     /// <summary>The request for the first run, which restores these archives.</summary>
-    public HostFilesRequest Files(IReadOnlyDictionary<string, string> archives) =>
-        new(archives) { AdmitNewAddress = AdmitNewAddress, IsOfPast = AsOf is not null };
+    public HostFilesRequest Files(IReadOnlyDictionary<string, string> archives) => new(archives)
+    {
+        AdmitNewAddress = AdmitNewAddress,
+        IsOfPast = AsOf is not null,
+        LeaveZabbixStopped = LeaveZabbixStopped,
+    };
 
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
@@ -76,9 +84,10 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
 
     internal override PlanOutline Outline(DrPlan plan) => new(
         "the backups" + If<RestoreBackupSet>(plan, "; existing data on the new hosts is moved aside"),
-        "until Zabbix is active on the restored database",
+        LeaveZabbixStopped ? "until you start Zabbix" : "until Zabbix is active on the restored database",
         PlanOutline.NoRollback)
     {
+        Beware = [.. RebuildNotices.SchemaIn(plan)],
         Down = (plan.First<DrPlanStep>(), plan.First<WaitForZabbix>() ?? plan.First<WaitForWrites>()),
         Phases =
         [
@@ -86,7 +95,9 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
             PlanPhase.From<RestoreBackupSet>($"Restore the backup on {plan.First<RestoreBackupSet>()?.Node}"),
             PlanPhase.From<UseSurvivingData>("Use the data that has survived"),
             PlanPhase.From<RecoverToTarget>("Replay WAL"),
-            new($"Start {If<WaitForPrimary>(plan, "Patroni") ?? "PostgreSQL"} and Zabbix", one => one.PointOfNoReturn),
+            new(
+                $"Start {If<WaitForPrimary>(plan, "Patroni") ?? "PostgreSQL"}{If<WaitForZabbix>(plan, " and Zabbix")}",
+                one => one.PointOfNoReturn),
             PlanPhase.From<TakeFullBackup>("Back up" + If<WaitForPrimary>(plan, ", and build the standbys")),
         ],
     };
@@ -107,6 +118,8 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
 
     internal override LeftData DataLeftOn(RunHistory history, string node, NodeRole role) =>
         new(history, LeftDataKind.HalfRebuilt);
+
+    internal override bool KeepsZabbixStopped(RunHistory history) => LeaveZabbixStopped;
 
     internal override Overtaking? FindOvertaking(RunHistory history, RunLeftovers found) =>
         base.FindOvertaking(history, EmptyInstance.Without(found, history.Plan));
@@ -149,7 +162,8 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
         .With(nameof(ArchivePath), ArchivePath)
         .With(nameof(AdmitNewAddress), AdmitNewAddress)
         .With(nameof(StopAtWalGap), StopAtWalGap)
-        .With(nameof(AcceptDamage), AcceptDamage);
+        .With(nameof(AcceptDamage), AcceptDamage)
+        .With(nameof(LeaveZabbixStopped), LeaveZabbixStopped);
 
     internal override async Task<(DrException Failure, NewAttempt? Instead)> ExplainAsync(
         DeploymentSession deployment, DrPlan plan, DrException failure, CancellationToken cancellation)

@@ -41,6 +41,10 @@ internal sealed record ClusterToRestore(
 
     public bool AcceptsDamage { get; init; }
 
+    public bool LeavesZabbixStopped { get; init; }
+
+    public IReadOnlyList<DrObservation> Notices { get; init; } = [];
+
     /// <summary>All services to rebuild.</summary>
     public IReadOnlyList<(INode Node, string Unit)> Units { get; init; } = [];
 
@@ -151,6 +155,8 @@ internal sealed record ClusterToRestore(
             Goal = path.Gap is null ? search.Target : RecoveryTarget.Latest,
             MayMissCommits = request.StopAtWalGap,
             AcceptsDamage = request.AcceptDamage,
+            LeavesZabbixStopped = request.LeaveZabbixStopped,
+            Notices = [.. RebuildNotices.OfSchema(hosts.Select(host => host.Zabbix), request.LeaveZabbixStopped)],
 
             // Another repository may have the segment whole. The run's error tells.
             StopsAtGap = request.StopAtWalGap

@@ -67,7 +67,11 @@ public static class HostFilesPlan
         var moves = archives.Nodes.Values.SelectMany(node => node.Move.Change.Moves).Distinct();
         await AddressRules.RequireOldHostsOffAsync(deployment, [.. moves], cancellation).ConfigureAwait(false);
         var files = await Task.WhenAll(hosts.Select(ReadFilesAsync)).ConfigureAwait(false);
-        List<DrObservation> observed = [.. archives.Observed, .. RebuildNotices.OfUnlisted(archives.UnlistedServers)];
+        List<DrObservation> observed =
+        [
+            .. archives.Observed, .. RebuildNotices.OfUnlisted(archives.UnlistedServers),
+            .. RebuildNotices.OfSchema(hosts.Select(host => host.Zabbix), request.LeaveZabbixStopped),
+        ];
         return Draft(state, (observed, files), run).ToPlan(deployment, run, request);
 
         async Task<HostFiles> ReadFilesAsync(NewHost host)

@@ -18,6 +18,10 @@ public sealed record HostFilesRequest(IReadOnlyDictionary<string, string> Archiv
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfPast { get; init; }
 
+    /// <summary>Whether neither the rebuild nor a reboot starts the Zabbix servers.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LeaveZabbixStopped { get; init; }
+
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         HostFilesPlan.MakeAsync(deployment, this, run, cancellation);
@@ -25,7 +29,10 @@ public sealed record HostFilesRequest(IReadOnlyDictionary<string, string> Archiv
     internal override PlanOutline Outline(DrPlan plan) => new(
         "a copy of each file that is replaced",
         "the service stays down until the next run of Restore-DrCluster has restored the database",
-        PlanOutline.NoRollback);
+        PlanOutline.NoRollback)
+    {
+        Beware = [.. RebuildNotices.SchemaIn(plan)],
+    };
 
     internal override LeftData DataLeftOn(RunHistory history, string node, NodeRole role) =>
         new(history, LeftDataKind.HalfRebuilt);

@@ -172,7 +172,9 @@ internal static class PointInTimeUndoPlan
         [
             .. first.Select(Unfence),
             waits ? WaitForWrites.For(deployment, primaryNode, "its old data", 0, NothingToUndo) : null,
-            .. patronis.Except(first).Concat(zabbix).Select(Unfence),
+            .. patronis.Except(first).Select(Unfence),
+            zabbix.Count == 0 || isPrimaryLost ? null : CompareZabbixSchema.Plan(primaryNode),
+            .. zabbix.Select(Unfence),
             zabbix.Count == 0 ? null : WaitForZabbix.Plan(),
             .. replicas.Select(fence => WaitForReplica.Plan(deployment.Nodes.Get(fence.Node!), primaryNode, 0)),
             patronis.Count == 0 ? null : CommitTestMessage.Plan(servers, deployment.Topology.Postgres!, run),

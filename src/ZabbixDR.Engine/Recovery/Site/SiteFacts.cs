@@ -5,10 +5,12 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.PgBackRest.Wal;
+using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Site;
 
@@ -70,6 +72,11 @@ internal sealed record SiteFacts(IReadOnlyList<INode> Named, IReadOnlyList<HostT
             SiteErrors.RequirePrepared([.. named.Select(WithUninstalledServices)], archives.Nodes);
         }
 
+        if (database is not null && hosts.FindAll(host => host.ZabbixUnit is not null) is [_, ..] servers)
+        {
+            await RequireSameZabbixAsync(deployment, database, servers, cancellation).ConfigureAwait(false);
+        }
+
         var joining = hosts.Select(host => host.Member).OfType<MemberToRejoin>();
         return new SiteFacts([.. named.Select(host => host.Node)], hosts)
         {
@@ -84,6 +91,19 @@ internal sealed record SiteFacts(IReadOnlyList<INode> Named, IReadOnlyList<HostT
                 : null,
             EtcdVersions = await JoiningVersion.ReadAsync(joining, cancellation).ConfigureAwait(false),
         };
+    }
+
+    private static async Task RequireSameZabbixAsync(
+        DeploymentSession deployment, ServingDatabase database, List<HostToRebuild> hosts, CancellationToken stop)
+    {
+        var (installed, _) = await SchemaMismatch.ReadInstalledAsync(hosts.Select(host => host.Node), stop)
+            .ConfigureAwait(false);
+        var schema = await ZabbixVersion.ReadAsync(deployment.Postgres, database.Primary.Node, stop)
+            .ConfigureAwait(false);
+        if (SchemaMismatch.Find(schema, installed) is { } mismatch)
+        {
+            throw mismatch.ZabbixServerDiffers();
+        }
     }
 
     private static async Task<NewHost> WithLostServicesAsync(

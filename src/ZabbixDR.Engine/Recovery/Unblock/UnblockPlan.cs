@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Leftovers;
@@ -78,6 +79,9 @@ public static class UnblockPlan
         [
             .. VerifyMembersFenced.Before(deployment, off),
             .. FreeLeaderKey(deployment, state, safe.FindAll(rules.IsFrozen)),
+            .. state.Primary is { } primary && safe.Exists(block => block.Role == NodeRole.ZabbixServer)
+                ? [CompareZabbixSchema.Plan(deployment.Nodes.Get(primary.Name))]
+                : Array.Empty<DrPlanStep>(),
             .. PlanSteps.InParallel(safe.SelectMany(block => Steps(deployment, state, rules, block, run))),
         ];
         return new PlanDraft($"Unblock {string.Join(", ", safe.Select(one => $"{one.Unit} on {one.Node}"))}", steps)
@@ -113,7 +117,7 @@ public static class UnblockPlan
         if (block.Role == NodeRole.ZabbixServer && found.Find(block.Run) is { Plan.Request: RecoveryRequest own } owner
             && own.KeepsZabbixStopped(owner))
         {
-            return [LiftFence.Plan(node, block.Unit)];
+            return [LiftFence.UntilStart(node, block.Unit)];
         }
 
         // Somebody may have started PostgreSQL by hand. Data that is in use is never cleaned up.

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Runs.Fences;
@@ -6,6 +7,22 @@ namespace ZabbixDR.Engine.Runs.Fences;
 internal sealed record LiftFence : NodeStep, ILiftsFence
 {
     public required string Unit { get; init; }
+
+    /// <summary>Whether a reboot must not start the service either.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool DisablesUntilStart { get; init; }
+
+    /// <summary>Whether its start also enables a unit that was not enabled before, as on a new host.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool EnablesAlways { get; init; }
+
+    /// <summary>The step for a Zabbix server that only the user may start.</summary>
+    public static LiftFence UntilStart(INode node, string unit, bool enablesAlways = false) => Plan(node, unit) with
+    {
+        Commands = [.. UnitFence.DisableCommands(unit), .. UnitFence.LiftCommands(unit)],
+        DisablesUntilStart = true,
+        EnablesAlways = enablesAlways,
+    };
 
     public static LiftFence Plan(INode node, string unit) => new()
     {
@@ -21,11 +38,23 @@ internal sealed record LiftFence : NodeStep, ILiftsFence
         Unit = unit,
     };
 
+    public override IEnumerable<(string? Node, string Text)> ToDo() => DisablesUntilStart
+        ? [(Node, "Zabbix stays stopped, also after a reboot. If it is newer than the database, its start upgrades the "
+            + $"schema. To start it, now and at each boot: systemctl enable --now {Unit}")]
+        : [];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         (await UnitFence.LookAsync(Seen, Unit, cancellation).ConfigureAwait(false)).IsLifted
             ? StepState.Done($"{Unit} can be started")
             : StepState.NotDone($"{UnitFence.PathFor(Unit)} exists, or systemd still applies it");
 
-    public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
-        UnitFence.LiftAsync(Changed, Unit, cancellation);
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        if (DisablesUntilStart)
+        {
+            await UnitFence.DisableUntilStartAsync(Changed, Unit, EnablesAlways, cancellation).ConfigureAwait(false);
+        }
+
+        await UnitFence.LiftAsync(Changed, Unit, cancellation).ConfigureAwait(false);
+    }
 }

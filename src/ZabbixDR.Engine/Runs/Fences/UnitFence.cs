@@ -39,6 +39,17 @@ internal static class UnitFence
         exec "$@"
         """;
 
+    private const string DisableScript =
+        """
+        set -eu
+        unit=$1 file=$2 text=$3 always=$4
+        [ -n "$always" ] || [ "$(systemctl is-enabled -- "$unit")" = enabled ] || exit 0
+        umask 022
+        printf '%s' "$text" >"$file"
+        systemctl --quiet disable -- "$unit"
+        exec sync -f -- "$file"
+        """;
+
     /// <summary>The path of a unit's fence.</summary>
     public static string PathFor(string unit) => $"{FolderFor(unit)}/zabbixdr-fence.conf";
 
@@ -49,6 +60,22 @@ internal static class UnitFence
     /// <summary>The commands that remove the fence, for a plan.</summary>
     public static IEnumerable<string> LiftCommands(string unit) =>
         [.. StartConfFence.LiftCommands(unit), $"rm -f -- {PathFor(unit)}", Reload];
+
+    public static IEnumerable<string> DisableCommands(string unit) =>
+        [$"(write) {EnablerFor(unit)}: the next start enables the unit", $"systemctl disable {unit}"];
+
+    /// <summary>
+    /// Keeps a reboot from starting a fenced service. A script may later run only systemctl start, and expect the
+    /// service after each boot. So a drop-in enables the unit again at that start, and removes itself.
+    /// </summary>
+    public static Task DisableUntilStartAsync(IChangingNode node, string unit, bool always, CancellationToken stop)
+    {
+        var path = EnablerFor(unit);
+        var text = "# ZabbixDR has disabled this unit until its next start (-LeaveZabbixStopped).\n[Service]\n"
+            + $"ExecStartPost=-+/bin/sh -c 'systemctl --quiet enable %n && rm -f {path} && {Reload}'\n";
+        var disable = Script($"the disabling of {unit}", DisableScript, unit, path, text, always ? "y" : "");
+        return node.RunAsync(disable, stop);
+    }
 
     /// <summary>Reads the state of the fence.</summary>
     public static async Task<UnitFenceState> LookAsync(INode node, string unit, CancellationToken cancellation)
@@ -121,6 +148,8 @@ internal static class UnitFence
 
     private static ChangingCommand Script(string title, string script, params string[] arguments) =>
         new("sh", ["-c", script, "zabbixdr", .. arguments]) { User = "root", Title = title };
+
+    private static string EnablerFor(string unit) => $"{FolderFor(unit)}/zabbixdr-enable.conf";
 
     // systemctl accepts a service's name without its suffix, but systemd reads only the folder with it.
     private static string FolderFor(string unit) =>

@@ -107,6 +107,7 @@ internal sealed class RunHistory
     [
         .. HasSucceeded || PastReturn is not null ? Plan.ToDo : [],
         .. NameList.ByText(Plan.Steps.OfType<RunStep>().Where(IsDone).Where(HasBegun).SelectMany(step => step.ToDo())),
+        .. Plan.Steps.Select(step => Last(step)?.Facts?.GetValueOrDefault(StepState.ToDoFact)).OfType<string>(),
         .. HasSucceeded && Plan.Request is RecoveryRequest request ? request.ToDo(Plan) : [],
         .. HasSucceeded ? AcceptedFaults.ToDo(this) : [],
         .. DueBackup is null ? [] : new[] { "A full backup is still due. Get-DrScenario names the next command." },

@@ -15,6 +15,9 @@ internal sealed record PlanOutline(string Keeps, string Downtime, string Rollbac
     /// <summary>What is lost, if the plan's own text does not say all.</summary>
     public string? Loses { get; init; }
 
+    /// <summary>Other effects that cannot be undone.</summary>
+    public IReadOnlyList<string> Beware { get; init; } = [];
+
     /// <summary>The downtime of a resumed run whose second question is answered already.</summary>
     public string? DowntimeAfterYes { get; init; }
 

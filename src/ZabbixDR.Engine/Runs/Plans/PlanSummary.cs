@@ -33,6 +33,7 @@ public sealed class PlanSummary
             Lines = 5,
         },
         new("Undoes", Plan.Reverts) { Lines = 6 },
+        .. _outline?.Beware is [_, ..] risks ? [new("Beware", risks)] : Array.Empty<QuestionPart>(),
         new("Loses", Loses),
         .. _outline is null
             ? Array.Empty<QuestionPart>()

@@ -20,7 +20,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// deployment still works (DeploymentNotLost), if packages are missing (HostsNotPrepared), or if the WAL archive has
 /// several timelines that could be the right one (RecoveryPathAmbiguous).</para>
 /// <para>The recovered data must pass the same acceptance test as in Restore-PgPointInTime, or no service starts on
-/// it.</para>
+/// it. If the new hosts have a newer major version of Zabbix, the command warns, and takes its full backup before
+/// Zabbix starts and upgrades the schema. With keep: true, that backup is kept.</para>
 /// <para>Each run has a journal, and holds the deployment's lock. If one is interrupted or fails, resume it with
 /// Resume-DrRun. If it was the first one, run this command again afterwards. Until the second run starts them, the
 /// services stay off, also after a reboot.</para>
@@ -112,6 +113,13 @@ public sealed class RestoreDrClusterCommand : RebuildTargetCmdlet
     [Parameter]
     public SwitchParameter AcceptDamage { get; set; }
 
+    /// <summary>
+    /// Leaves the Zabbix servers stopped, also after a reboot. Their next start enables them again. Use it if the new
+    /// hosts have a newer major version of Zabbix, and you do not want to upgrade yet.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter LeaveZabbixStopped { get; set; }
+
     /// <inheritdoc/>
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
@@ -121,6 +129,7 @@ public sealed class RestoreDrClusterCommand : RebuildTargetCmdlet
             StopAtWalGap = StopAtWalGap,
             AdmitNewAddress = AdmitNewAddress,
             AcceptDamage = AcceptDamage,
+            LeaveZabbixStopped = LeaveZabbixStopped,
         };
         ClusterRestorePlan.Check(Deployment, request);
         await EarlierDatabase.RequireVersionAsync(Deployment, request, cancellation);

@@ -19,6 +19,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// units that they had.</item>
 /// <item>etcd has a quorum (EtcdHasNoHealthyMember), and PostgreSQL has a primary (NoPrimary). If not, first fail over
 /// to the surviving site with Invoke-DrFailover.</item>
+/// <item>A new Zabbix server has the major version of the database (ZabbixServerDiffers).</item>
 /// <item>Each host is the machine that the topology names (OtherMachine).</item>
 /// </list>
 /// <para>A service that works is left alone, so you can run the command again. At the end, PostgreSQL has a synchronous

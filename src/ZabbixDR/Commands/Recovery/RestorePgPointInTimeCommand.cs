@@ -184,8 +184,8 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     public SwitchParameter SuspendRetention { get; set; }
 
     /// <summary>
-    /// Does not start the Zabbix servers afterwards. Use it for data of another Zabbix version: install that version,
-    /// and start them yourself.
+    /// Does not start the Zabbix servers afterwards, and neither does a reboot. Use it for data of another Zabbix
+    /// version: install that version, and start them yourself. That start enables them at boot again.
     /// </summary>
     [Parameter]
     public SwitchParameter LeaveZabbixStopped { get; set; }

@@ -23,7 +23,8 @@ internal static class TasksAfterRun
         RunCmdlet command,
         [EnumeratorCancellation] CancellationToken cancellation)
     {
-        if (plan.Request is PointInTimeRequest { LeaveZabbixStopped: true })
+        if (plan.Request is PointInTimeRequest { LeaveZabbixStopped: true }
+            or ClusterRestoreRequest { LeaveZabbixStopped: true })
         {
             yield return "Zabbix is stopped, and nothing is monitored. Install the version that matches the recovered "
                 + "data, and start the Zabbix servers.";

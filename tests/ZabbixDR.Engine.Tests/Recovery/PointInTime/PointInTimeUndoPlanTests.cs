@@ -17,8 +17,8 @@ namespace ZabbixDR.Engine.Tests.Recovery.PointInTime;
 public sealed class PointInTimeUndoPlanTests
 {
     private const string DeleteCopy = "StopLeftoverServer EndUnits";
-    private const string Start =
-        "UnfenceUnit WaitForPrimary UnfenceUnit WaitForZabbix WaitForReplica CommitTestMessage";
+    private const string Start = "UnfenceUnit WaitForPrimary UnfenceUnit CompareZabbixSchema UnfenceUnit "
+        + "WaitForZabbix WaitForReplica CommitTestMessage";
 
     private static readonly PointInTimeRequest s_inPlace =
         new(RecoveryTarget.To(Now, exclusive: false), null, null, null, null) { InPlace = true };

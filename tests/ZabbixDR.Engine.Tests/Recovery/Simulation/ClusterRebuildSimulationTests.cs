@@ -40,14 +40,14 @@ public sealed class ClusterRebuildSimulationTests : PlanSimulation
 
     private protected override Task<DrPlan> PlanAsync(SimulatedDeployment world) => Task.FromResult(Plan(world, Run));
 
-    internal static DrPlan Plan(SimulatedDeployment world, string run)
+    internal static ClusterToRestore Facts(SimulatedDeployment world, string run = Run)
     {
         var nodes = world.Session.Nodes;
         var servers = nodes.With(NodeRole.Postgres).Select(node => SimulatedPlans.Server(node, run)).ToList();
         var members = nodes.With(NodeRole.Etcd).Select(node => SimulatedPlans.Member(node, run)).ToList();
         var zabbix = SimulatedPlans.Zabbix(world);
         var path = new RecoveryPath(SimulatedPlans.Set, 1, "", NeedsMoreWal: false);
-        var facts = new ClusterToRestore(path, "", servers[0], servers[1..], members)
+        return new ClusterToRestore(path, "", servers[0], servers[1..], members)
         {
             Units =
             [
@@ -61,10 +61,13 @@ public sealed class ClusterRebuildSimulationTests : PlanSimulation
             SystemSettings = [.. servers.Select(server => (server.Node, SimulatedSettings.All))],
             Users = new EtcdUsersToCreate("root", null, "pg-a", "/service/zabbix-cluster"),
         };
+    }
 
+    internal static DrPlan Plan(SimulatedDeployment world, string run)
+    {
         // The simulated database has no roles and no items.
         var steps = Array.FindAll(
-            ClusterRestorePlan.Steps(world.Session, run, facts),
+            ClusterRestorePlan.Steps(world.Session, run, Facts(world, run)),
             step => step is not (SetServicePasswords or RecordItems));
         return SimulatedPlans.Plan(world.Session, run, new ClusterRestoreRequest(null, null), "Rebuild all", steps);
     }

@@ -34,6 +34,15 @@ internal sealed class SimulatedPostgresClient(SimulatedDeployment world)
         INode node, Func<PostgresSession, Task<T>> read, CancellationToken cancellation) =>
         AskAsync(node, () => (T)Read(typeof(T), node));
 
+    internal override Task<T> ReadInAsync<T>(
+        INode node,
+        string? database,
+        Func<PostgresSession, CancellationToken, Task<T>> read,
+        CancellationToken cancellation) =>
+        typeof(T) == typeof(Version)
+            ? AskAsync(node, () => (T)(object)new Version(7, 0))
+            : base.ReadInAsync(node, database, read, cancellation);
+
     private object Read(Type answer, INode node) => answer switch
     {
         _ when answer == typeof(IReadOnlyList<ZabbixHaNode>) => world.Zabbix.ReadHaNodes(node.Name),

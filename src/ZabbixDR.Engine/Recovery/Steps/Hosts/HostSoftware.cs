@@ -8,6 +8,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Observation.Drift;
+using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Topology;
 
@@ -82,6 +83,9 @@ internal static partial class HostSoftware
                 [.. (old?.Entries ?? []).Where(one => one.Type == ManifestEntryType.File).Select(one => one.Path)],
             Enabled = now.EnabledUnits,
             Unowned = unowned,
+            Zabbix = host.Node.Definition.Roles.Contains(NodeRole.ZabbixServer)
+                ? SchemaMismatch.OfPackages(host.Node.Name, old?.Facts?.Packages ?? [], now.Packages)
+                : null,
             Differences =
             [
                 .. optional,

@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Configuration.Packages;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Topology;
 
@@ -71,6 +72,9 @@ internal sealed record NewHost(INode Node, NodePaths Paths, IReadOnlyList<string
 
     /// <summary>What the plan says about them.</summary>
     public IReadOnlyList<DrObservation> Notices { get; init; } = [];
+
+    /// <summary>How its Zabbix server differs from that of the old host; null if the major version is equal.</summary>
+    public SchemaMismatch? Zabbix { get; init; }
 
     /// <summary>The units that are enabled already.</summary>
     public IReadOnlyList<string> Enabled { get; init; } = [];

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
+using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Steps.Addresses;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
@@ -12,6 +13,7 @@ public static class RebuildNotices
     private const string Survivor = "kept on a surviving host";
     private const string Renewal = "backups after a move";
     private const string Unlisted = "server outside the topology";
+    private const string Schema = "version of Zabbix";
 
     /// <summary>The notices of a plan, one sentence each.</summary>
     public static IEnumerable<string> Of(DrPlan plan) =>
@@ -38,6 +40,7 @@ public static class RebuildNotices
            where fact.Name == Unlisted
            select $"The archive has the server {fact.Value}, but the topology file does not. Unless it was "
                + "decommissioned, add it first: if it has survived, its data is newer than the backups.",
+        .. plan.Steps.Count == 0 ? [] : SchemaIn(plan),
     ];
 
     /// <summary>What is left to do after a rebuild at new addresses; empty after any other run.</summary>
@@ -53,6 +56,24 @@ public static class RebuildNotices
         steps.OfType<ReplaceAddresses>().Any() && !topology.NodesWith(NodeRole.Etcd).Any()
             ? [new(Renewal, "Backup-DrConfiguration and Invoke-PgBackRestBackup")]
             : [];
+
+    internal static IEnumerable<string> SchemaIn(DrPlan plan) =>
+        plan.Observed.Where(fact => fact.Name == Schema).Select(fact => fact.Value);
+
+    /// <summary>What follows if new hosts have another major version of Zabbix than the old ones.</summary>
+    internal static IEnumerable<DrObservation> OfSchema(IEnumerable<SchemaMismatch?> hosts, bool leavesStopped) =>
+        from host in hosts.OfType<SchemaMismatch>()
+        group host.Others[0].Node by (Old: host.Schema, New: host.Others[0].Version) into same
+        let change = $"from {same.Key.Old} to {same.Key.New}"
+        let effect = (same.Key.New > same.Key.Old, leavesStopped) switch
+        {
+            (true, true) => $"The rebuild leaves Zabbix stopped. When you start it, it upgrades the schema {change}.",
+            (true, false) => $"Zabbix will upgrade the schema {change}, after a full backup. In HA mode it does not "
+                + $"start instead. To prevent that, install Zabbix {same.Key.Old} first, or use -LeaveZabbixStopped.",
+            _ => $"It does not start on the newer schema. Install Zabbix {same.Key.Old} first.",
+        }
+        select new DrObservation(
+            Schema, $"Zabbix on {string.Join(", ", same)} is {same.Key.New}, and was {same.Key.Old}. {effect}");
 
     internal static IEnumerable<DrObservation> OfSurvivor(string node, IReadOnlyList<string> kept) =>
         kept.Count == 0 ? [] : [new(Survivor, SafeText.Of($"{NameList.Of(kept, 20)} on {node}"))];

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
@@ -62,6 +63,10 @@ internal record CheckRecoveredData : StandaloneServerStep
 
     /// <summary>Whether an earlier step has given its warnings already, while the recovery paused.</summary>
     public bool IsRepeat { get; init; }
+
+    /// <summary>Whether it compares the schema with the Zabbix servers. An examination does that itself.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ComparesZabbix { get; init; }
 
     private AcceptanceErrors Errors => new(Node!, What, Server);
 
@@ -151,6 +156,8 @@ internal record CheckRecoveredData : StandaloneServerStep
                 : throw fault);
         }
 
+        accepted.AddRange(await CompareZabbixAsync(data, cancellation).ConfigureAwait(false));
+
         // pgBackRest also reports "no errors" if there was nothing to check.
         var checksums = data.HasChecksums ? PageChecksums : "not checked: the database has no checksums";
         Warn(data.Content?.WhyBeyond(Target));
@@ -163,6 +170,17 @@ internal record CheckRecoveredData : StandaloneServerStep
         _look = (StepState.Done(detail) with { Facts = facts }).With(accepted);
 
         void Warn(string? text) => (IsRepeat || text is null ? null : messages)?.Report(new(IsWarning: true, text!));
+    }
+
+    private async Task<PgRecoveryFinding[]> CompareZabbixAsync(DataCheck data, CancellationToken cancellation)
+    {
+        var servers = Deployment.Nodes.With(NodeRole.ZabbixServer)
+            .Where(node => ComparesZabbix && RunNodes.IsReached(node.Name));
+        var (installed, _) = await SchemaMismatch.ReadInstalledAsync(servers, cancellation).ConfigureAwait(false);
+        return int.TryParse(data.Content?.Version, CultureInfo.InvariantCulture, out var schema)
+            && SchemaMismatch.Find(schema, null, installed) is { } mismatch
+            ? [mismatch.ToFinding()]
+            : [];
     }
 
     // The standalone server archives nothing, so the archive is as the replay has found it.

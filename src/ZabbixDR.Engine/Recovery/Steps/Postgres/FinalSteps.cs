@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Keeping;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -14,11 +15,13 @@ internal static class FinalSteps
     /// <param name="repository">The repository's number.</param>
     /// <param name="size">The size of the database, in bytes.</param>
     /// <param name="run">The run.</param>
-    public static TakeFullBackup BackUp(DeploymentSession deployment, INode node, int repository, long size, string run)
+    /// <param name="keep">The mark that protects the set; null for none.</param>
+    public static TakeFullBackup BackUp(
+        DeploymentSession deployment, INode node, int repository, long size, string run, KeepMark? keep = null)
     {
         var request = new BackupRequest(PgBackRestBackupType.Full, repository, BackupRequest.DefaultTimeLimit);
         var command = deployment.PgBackRest.BackupCommand(
-            node, request with { KeepsAll = true, IsFromPrimary = true, Run = run });
+            node, request with { KeepsAll = true, IsFromPrimary = true, Run = run, Keep = keep });
         return TakeFullBackup.Plan(node, command, repository, size, run);
     }
 

@@ -42,6 +42,9 @@ internal sealed record TakeFullBackup : UnitStep, IBackupStep
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool UpgradesStanza { get; init; }
 
+    /// <summary>Whether Zabbix waits for this backup, because it will upgrade the schema.</summary>
+    internal bool IsBeforeZabbix { get; init; }
+
     /// <param name="node">The node where pgBackRest runs: the primary or the repository host.</param>
     /// <param name="command">The backup command.</param>
     /// <param name="repository">The repository's number.</param>
@@ -238,7 +241,9 @@ internal sealed record TakeFullBackup : UnitStep, IBackupStep
             Node,
             What,
             $"{end.State}{exitCode}: {PgBackRestErrors.Printable(said)}",
-            "Zabbix is running on the recovered data. "
+            (IsBeforeZabbix
+                ? $"Zabbix stays stopped. To upgrade without a backup: {RunCommands.Resume(Run).With("SkipBackup")}. "
+                : "The recovered data is in use. ")
                 + $"Until this backup succeeds, another recovery must start from an older set.{start}");
     }
 }

@@ -1,18 +1,28 @@
 using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Configuration.Packages;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Zabbix;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
+namespace ZabbixDR.Engine.Recovery.Acceptance;
 
 /// <summary>
 /// Recovered data whose schema is of another Zabbix version than the servers. A server refuses a newer schema. It
 /// upgrades an older one, or refuses it in HA mode (zbx_db_check_version_and_upgrade in dbupgrade.c).
 /// </summary>
-/// <param name="Text">The difference and its effect.</param>
+/// <param name="Schema">The version of the schema.</param>
+/// <param name="Others">The servers of another version.</param>
 /// <param name="IsTotal">Whether no server fits.</param>
-internal sealed partial record SchemaMismatch(string Text, bool IsTotal)
+internal sealed partial record SchemaMismatch(
+    Version Schema, IReadOnlyList<(string Node, Version Version)> Others, bool IsTotal)
 {
+    public bool IsUpgrade => Others.Any(server => server.Version > Schema);
+
+    public string Text => $"the recovered data has {this}";
+
+    // The patches between two releases have an odd minor version.
+    private bool IsHalfway => Schema.Minor % 2 == 1;
+
     /// <summary>Asks the installed programs for their versions.</summary>
     /// <returns>The versions, and a text for each server that has not told its own.</returns>
     public static async Task<((string Node, Version Version)[] Known, string[] Unread)> ReadInstalledAsync(
@@ -43,24 +53,35 @@ internal sealed partial record SchemaMismatch(string Text, bool IsTotal)
     public static SchemaMismatch? Find(
         int? recovered, int? inUse, IReadOnlyList<(string Node, Version Version)> installed)
     {
-        if (recovered is not { } number)
-        {
-            return null;
-        }
-
-        var schema = ZabbixVersion.Of(number);
         var known = installed.Count == 0 && inUse is { } now
             ? [("the database in use", ZabbixVersion.Of(now))]
             : installed;
-        var others = known.Where(server => server.Version != schema).ToList();
-        var effect = others.Exists(server => server.Version > schema)
+        return Find(recovered is { } number ? ZabbixVersion.Of(number) : null, known);
+    }
+
+    public static SchemaMismatch? Find(Version? schema, IReadOnlyList<(string Node, Version Version)> installed) =>
+        schema is not null && installed.Where(server => server.Version != schema).ToList() is [_, ..] others
+            ? new(schema, others, others.Count == installed.Count)
+            : null;
+
+    /// <summary>Before the data is restored, only the old host's package tells its schema.</summary>
+    public static SchemaMismatch? OfPackages(string node, IEnumerable<string> old, IEnumerable<string> now)
+    {
+        return ServerIn(now) is { } installed ? Find(ServerIn(old), [(node, installed)]) : null;
+
+        static Version? ServerIn(IEnumerable<string> packages) => Package.In(packages)
+            .Where(one => one.Name.Contains("zabbix-server-pgsql", StringComparison.Ordinal) && one.Major is not null)
+            .Select(one => Version.Parse(one.Major!.Split(':')[^1].TrimEnd('.'))).FirstOrDefault();
+    }
+
+    public override string ToString()
+    {
+        var schema = IsHalfway ? $"an unfinished upgrade of Zabbix ({Schema})" : $"Zabbix {Schema}";
+        var servers = string.Join(", ", Others.Select(server => $"{server.Node} has {server.Version}"));
+        var effect = IsUpgrade
             ? "A newer server does not start on it in HA mode, and upgrades it otherwise"
             : "An older server does not start on it";
-        var servers = string.Join(", ", others.Select(server => $"{server.Node} has {server.Version}"));
-        return others.Count == 0
-            ? null
-            : new($"the recovered schema is that of Zabbix {schema} ({number}), and {servers}. {effect}",
-                others.Count == known.Count);
+        return $"the schema of {schema}, and {servers}. {effect}";
     }
 
     /// <summary>The finding.</summary>
@@ -74,6 +95,16 @@ internal sealed partial record SchemaMismatch(string Text, bool IsTotal)
         Text,
         "The data was not put into service. Recover again with -LeaveZabbixStopped, then install the matching "
             + "version of Zabbix, and start it.");
+
+    /// <error>A new host has another major version of Zabbix than the database in use.</error>
+    public DrException ZabbixServerDiffers() => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        "Comparing the new hosts with the database",
+        $"the database has {this}",
+        "Nothing was changed. " + (IsHalfway
+            ? "Roll that upgrade back, install the old version there, and repeat the command: see zabbix-upgrade.md."
+            : $"Install Zabbix {Schema} there, and repeat the command. Upgrade Zabbix only after the rebuild."));
 
     [GeneratedRegex(@"\(Zabbix\) ([0-9]{1,3}\.[0-9]{1,3})\.[0-9]+(?![0-9]|alpha|beta)")]
     private static partial Regex Release();
