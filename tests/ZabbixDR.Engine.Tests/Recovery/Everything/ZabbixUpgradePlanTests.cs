@@ -53,8 +53,8 @@ public sealed class ZabbixUpgradePlanTests
         var world = new SimulatedDeployment(0, topology: SimulatedTopology.SingleServer);
         var mismatch = SchemaMismatch.OfPackages("zbx", Packages(old), Packages(now));
         var steps = Plan(isSingle: true, stays).Steps;
-        var plan = SimulatedPlans.Plan(world.Session, "run", new ClusterRestoreRequest(null, null), "Rebuild", steps)
-            with { Observed = [.. RebuildNotices.OfSchema([mismatch], stays)] };
+        var plan = SimulatedPlans.Plan(world.Session, "run", new ClusterRestoreRequest(null, null), "Rebuild", steps);
+        plan = plan with { Observed = [.. RebuildNotices.OfSchema([mismatch], stays)] };
 
         var notice = RebuildNotices.Of(plan).SingleOrDefault();
 
