@@ -85,7 +85,7 @@ public sealed class InvokePgRestoreDrillCommand : TargetCopyCmdlet
         var point = ParameterSetName is "Chance" or "Kept" ? null : GivenPoint();
         var request = CopyOf(new DrillRequest { Skipped = Skip, Keep = Keep }, point);
         var drill = NextKeptSet
-            ? await RunDrill.PrepareNextKeptAsync(Deployment, request, Messages(), cancellation)
+            ? await NextKeptDrill.PrepareAsync(Deployment, request, Messages(), cancellation)
             : await RunDrill.PrepareAsync(Deployment, request, cancellation);
         if (drill is null || AskToChange(drill.Question) is not { } permit)
         {

@@ -3,8 +3,6 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
-using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
@@ -90,36 +88,6 @@ public sealed class RunDrill
         return new RunDrill(deployment, script, windows);
     }
 
-    /// <summary>
-    /// Prepares a drill of the kept set that has waited longest, to its own end. A set that cannot be drilled now, as
-    /// without its programs, is passed over with a warning. Returns null if no set is left.
-    /// </summary>
-    /// <exception cref="DrException">Those of <see cref="ReadRecoveryWindows"/>, <c>RunHoldsNode</c>.</exception>
-    public static async Task<RunDrill?> PrepareNextKeptAsync(
-        DeploymentSession deployment, DrillRequest request, IProgress<OperationMessage>? messages,
-        CancellationToken cancellation)
-    {
-        var windows = await ReadRecoveryWindows.RunAsync(
-            deployment, request.Repository, ReadRepositories.DefaultTimeLimit, cancellation).ConfigureAwait(false);
-        var records = await KeptDrills.ReadAsync(deployment, cancellation).ConfigureAwait(false);
-        var end = new RecoveryTarget(RecoveryTargetKind.Immediate, null, IsExclusive: false);
-        var sets = windows.Backups.Where(set => set.Label == (request.Set ?? set.Label));
-        foreach (var set in KeptDrills.InTurn(sets, records))
-        {
-            try
-            {
-                var own = request with { Set = set.Label, Repository = set.Repository, Target = end, IsInTurn = true };
-                return await PrepareAsync(deployment, own, cancellation).ConfigureAwait(false);
-            }
-            catch (DrException refusal) when (refusal.Kind == DrErrorKind.Precondition)
-            {
-                Warn(messages, $"The kept backup {set.Label} is not drilled. {refusal.Message}");
-            }
-        }
-
-        return null;
-    }
-
     /// <summary>Runs the drill.</summary>
     /// <param name="permit">The user's confirmation.</param>
     /// <param name="progress">Receives the progress.</param>
@@ -160,7 +128,8 @@ public sealed class RunDrill
             await NodeUnits.StartAsync(shared, _script.ToUnit(_deployment), cancellation).ConfigureAwait(false);
             var end = await FollowAsync(changing, output, messages, cancellation).ConfigureAwait(false);
             var result = Describe(started, output, end);
-            await KeepProofAsync(changing, result, messages, cancellation).ConfigureAwait(false);
+            await new DrillRecorder(_deployment, _script, _sets).WriteAsync(changing, result, messages, cancellation)
+                .ConfigureAwait(false);
             await MarkDamageAsync(permit, messages, cancellation).ConfigureAwait(false);
             if (output.IsKept)
             {
@@ -265,50 +234,6 @@ public sealed class RunDrill
         catch (DrException failure)
         {
             Warn(messages, $"{set.Label} could not be marked as damaged, so it may still be used. {failure.Message}");
-        }
-    }
-
-    // The drill has its result even if this cannot be written.
-    private async Task KeepProofAsync(
-        IChangingNode node,
-        PgRestoreDrill result,
-        IProgress<OperationMessage>? messages,
-        CancellationToken cancellation)
-    {
-        var set = _script.Path.Set;
-        var (database, drill) = (set.SystemIdentifier, ProvenRestore.Of(result, set.SystemIdentifier));
-
-        // A drill may skip pg_amcheck. It must not clear the warning about a damaged index.
-        var skipsChecksums = _script.Request.Skipped.Contains(PgDrillSubject.Checksums);
-        var open = DrillRecords.Omitted(result.Checks, skipsChecksums, PostgresPrograms.VersionOf(set));
-        try
-        {
-            // Readiness asks whether the recent backups restore. An old kept set says nothing about them.
-            if (!set.IsPastRetention && !set.IsOfEarlierDatabase && !_script.Request.IsInTurn)
-            {
-                using var deadline = new Deadline(ReadDeployment.DefaultTimeLimit, cancellation);
-                var before = await DrillRecords.ReadAsync(_deployment, _ => open.Count > 0, deadline)
-                    .ConfigureAwait(false);
-                if (drill.Keeping(before.FailedAmong(open, database)) is { } record)
-                {
-                    await record.WriteAsync(_deployment, node, cancellation).ConfigureAwait(false);
-                }
-            }
-
-            // A failure on the way to a later target may be one of the WAL, which is not kept with the set.
-            if (set.IsKept && (result.Passed || _script.Target.Kind == RecoveryTargetKind.Immediate))
-            {
-                var before = await KeptDrills.ReadAsync(_deployment, cancellation).ConfigureAwait(false);
-                if (drill.Keeping(before.Of(set).FailedAmong(open, database)) is { } record)
-                {
-                    record = record with { Repository = set.Repository };
-                    await KeptDrills.AddAsync(_deployment, node, record, _sets, cancellation).ConfigureAwait(false);
-                }
-            }
-        }
-        catch (DrException failure)
-        {
-            Warn(messages, $"Test-DrReadiness will have no record of this drill. {failure.Message}");
         }
     }
 
