@@ -13,7 +13,7 @@ try {
         configuration { Backup-DrConfiguration }
         restore-drill {
             Invoke-PgRestoreDrill
-            Invoke-PgRestoreDrill -Latest -Skip Amcheck, Checksums
+            Invoke-PgRestoreDrill -Latest -Skip Amcheck, Checksums -StartZabbix:([bool] (Get-DrTopology).Zabbix.StartInDrill)
 
             # A failure of this job stands for the recent backups. The check recovery.kept-drill reports a kept one.
             try { Invoke-PgRestoreDrill -NextKeptSet }

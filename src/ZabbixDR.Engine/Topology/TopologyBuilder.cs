@@ -283,6 +283,7 @@ internal sealed class TopologyBuilder
         {
             ServerUnit = section.Name("serverUnit", UnitCharacters),
             ServerConfigFile = section.NodePath("serverConfigFile"),
+            StartInDrill = section.Flag("startInDrill") is true,
             ApiToken = Secret(section, "apiToken"),
             Domain = section.Text("domain"),
             DnsTtl = section.Seconds("dnsTtl", int.MaxValue),

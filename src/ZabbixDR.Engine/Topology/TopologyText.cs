@@ -212,6 +212,7 @@ public static class TopologyText
                 text.Value("frontend", frontend?.OriginalString);
                 text.Value("serverUnit", zabbix.ServerUnit);
                 text.Value("serverConfigFile", zabbix.ServerConfigFile);
+                text.Flag("startInDrill", zabbix.StartInDrill ? true : null);
                 text.Secret("apiToken", zabbix.ApiToken);
                 text.Value("domain", zabbix.Domain);
                 text.Seconds("dnsTtl", zabbix.DnsTtl);

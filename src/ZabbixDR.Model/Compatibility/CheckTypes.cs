@@ -102,7 +102,8 @@ public sealed record PgDrillCheck : DrCheck
     }
 
     /// <summary>The subject: the end of the id.</summary>
-    public PgDrillSubject? Subject => IdPart<PgDrillSubject>(1);
+    public PgDrillSubject? Subject =>
+        Id == "drill.zabbix-start" ? PgDrillSubject.ZabbixStart : IdPart<PgDrillSubject>(1);
 
     /// <summary>The same as Finding.</summary>
     public string Detail => Finding;

@@ -17,4 +17,7 @@ public enum PgDrillSubject
 
     /// <summary>pg_checksums finds no wrong page checksum.</summary>
     Checksums,
+
+    /// <summary>A Zabbix server starts on the copy, and upgrades its schema if it is newer.</summary>
+    ZabbixStart,
 }

@@ -42,12 +42,18 @@ public sealed record PgRestoreDrill
     /// <summary>The checks in order, each with its result.</summary>
     public required IReadOnlyList<PgDrillCheck> Checks { get => field.Listed(); init; }
 
-    /// <summary>True if no check failed and the target was reached: this backup set can be recovered.</summary>
+    /// <summary>
+    /// True if no check failed and the target was reached: this backup set can be recovered, and Zabbix starts on it
+    /// if that was tried.
+    /// </summary>
     public bool Passed => Checks.All(check => check.Status is not (CheckStatus.Fail or CheckStatus.Error))
         && Checks.Any(check => check is { Id: "drill.target", Status: CheckStatus.Pass });
 
     /// <summary>Facts about the recovered database, by name.</summary>
     public required IReadOnlyDictionary<string, string> Content { get; init => field = value.Listed(); }
+
+    /// <summary>The start of Zabbix on the copy; null without -StartZabbix or -ZabbixProgram.</summary>
+    public PgDrillZabbixStart? Zabbix { get; init; }
 
     /// <summary>The duration of each phase.</summary>
     public required IReadOnlyList<PgDrillPhase> Phases { get => field.Listed(); init; }

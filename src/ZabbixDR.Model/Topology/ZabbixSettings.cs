@@ -12,6 +12,9 @@ public sealed record ZabbixSettings
     /// </summary>
     public string? ServerConfigFile { get; init; }
 
+    /// <summary>Whether the scheduled restore drill starts the installed Zabbix server on its copy.</summary>
+    public bool StartInDrill { get; init; }
+
     /// <summary>Where the API token is stored with which frontends are tested; null if there is none.</summary>
     public SecretReference? ApiToken { get; init; }
 

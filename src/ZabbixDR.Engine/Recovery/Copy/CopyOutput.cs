@@ -10,7 +10,7 @@ internal sealed class CopyOutput
 {
     /// <summary>The parts of the script.</summary>
     public const string Restore = "restore", Recover = "recover", Commit = "commit", Data = "data",
-        Amcheck = "amcheck", Checksums = "checksums", Read = "read";
+        Amcheck = "amcheck", Checksums = "checksums", Zabbix = "zabbix", Read = "read";
 
     // A node must not fill this machine's memory.
     private const int LongestText = 1 << 20;
@@ -144,6 +144,9 @@ internal sealed class CopyOutput
             case "warn":
                 _messages?.Report(new OperationMessage(IsWarning: true, $"{part} {rest}"));
                 break;
+            case "progress":
+                _progress?.Report(new OperationProgress($"{part} {rest}"));
+                break;
             case "full":
                 ReserveReached = long.Parse(part, CultureInfo.InvariantCulture);
                 break;
@@ -163,6 +166,7 @@ internal sealed class CopyOutput
         Commit => "Looking for the last commit",
         Data => "Checking the tables",
         Amcheck => "pg_amcheck",
+        Zabbix => "Starting Zabbix",
         _ => "pg_checksums",
     };
 

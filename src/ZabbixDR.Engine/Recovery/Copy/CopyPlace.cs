@@ -49,20 +49,27 @@ internal sealed record CopyPlace(
     /// Finds the first suitable node. Nodes of role scratch come first, then the standbys, then the primary, so that
     /// the drill disturbs the service as little as possible.
     /// </summary>
+    /// <remarks>A caller with further conditions gives <paramref name="whyUnfit"/>.</remarks>
     /// <exception cref="DrException">
     /// <c>DrillPlaceMissing</c>, with the reason of each node; <c>NotAPlace</c>, <c>NodeUnknown</c>.
     /// </exception>
     public static async Task<CopyPlace> FindAsync(
         DeploymentSession deployment, CopyRequest request, PgBackRestBackup set, long needed,
-        CancellationToken cancellation)
+        CancellationToken cancellation, Func<INode, Task<PlaceProblem?>>? whyUnfit = null)
     {
         var reasons = new List<string>();
+        string? remedy = null;
         foreach (var node in await CandidatesAsync(deployment, request, cancellation).ConfigureAwait(false))
         {
             try
             {
                 var (place, problem) = await CheckAsync(deployment, node, request, set, needed, cancellation)
                     .ConfigureAwait(false);
+                if (problem is null && whyUnfit is not null && await whyUnfit(node).ConfigureAwait(false) is { } unfit)
+                {
+                    (problem, remedy) = (unfit.Reason, remedy ?? unfit.Remedy);
+                }
+
                 if (problem is null)
                 {
                     var config = await PostgresConfigDirectory.FindAsync(deployment.Topology, node, cancellation)
@@ -82,7 +89,8 @@ internal sealed record CopyPlace(
             }
         }
 
-        throw DrillPlaceMissing(request, reasons);
+        var missing = DrillPlaceMissing(request, reasons);
+        throw remedy is null ? missing : missing.WithOnly($"{remedy} Nothing was changed.");
     }
 
     private static async Task<IEnumerable<INode>> CandidatesAsync(
@@ -204,3 +212,6 @@ internal sealed record CopyPlace(
             + "and extensions, and pgBackRest with its configuration. "
             + "Use -Node and -Directory to choose another location. Nothing was changed.");
 }
+
+/// <summary>Why a node cannot hold a copy, as a clause, and the advice.</summary>
+internal sealed record PlaceProblem(string Reason, string Remedy);

@@ -27,6 +27,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// or the timeout. If the management host fails, the drill continues and cleans up at its end. If its node loses power,
 /// the next drill on that node cleans up. A drill that does not pass returns an object with the details, and an error
 /// (RestoreDrillFailed).</para>
+/// <para>With -StartZabbix or -ZabbixProgram, it finally starts a Zabbix server on the copy, which must keep running
+/// and store a value. That server has no network, sees no file or socket of production, and runs no action. A newer
+/// one upgrades the copy's schema. The property Zabbix then has the duration, the WAL and the growth, or the patch that
+/// failed (ZabbixRehearsalFailed). A node that cannot isolate the server, or lacks the memory, is not used.</para>
 /// <para>With -Keep the instance stays, for example to recover a single table. PsqlCommand opens psql there, and
 /// DumpCommand dumps a table. EndCommand stops and removes the instance, and so does the timeout.</para>
 /// </remarks>
@@ -44,6 +48,10 @@ namespace ZabbixDR.Commands.Recovery;
 ///     Format-List KeptDirectory, DumpCommand, EndCommand
 /// </code>
 /// <para>Starts a copy of the database as it was at this time, so that you can take single tables out of it.</para>
+/// </example>
+/// <example>
+/// <code>(Invoke-PgRestoreDrill -Latest -ZabbixProgram /opt/zabbix-new/usr/sbin/zabbix_server).Zabbix</code>
+/// <para>Rehearses the upgrade to an unpacked version of Zabbix.</para>
 /// </example>
 /// <seealso cref="Backups.GetPgBackRestBackupCommand"/>
 /// <seealso cref="Backups.TestPgBackRestRepositoryCommand"/>
@@ -75,6 +83,19 @@ public sealed class InvokePgRestoreDrillCommand : TargetCopyCmdlet
     [Parameter]
     public SwitchParameter Keep { get; set; }
 
+    /// <summary>
+    /// Also starts the installed Zabbix server on the copy, in isolation. The drill's node must have its program.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter StartZabbix { get; set; }
+
+    /// <summary>
+    /// Path of another zabbix_server on the drill's node, to start on the copy and so rehearse an upgrade. Unpack its
+    /// package there; do not install it. If it fails, that does not count against the backup.
+    /// </summary>
+    [Parameter, Form(TextForm.PlainPath)]
+    public string? ZabbixProgram { get; set; }
+
     /// <summary>Recovers the kept set that has waited longest, to its own end. Without any, it does nothing.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Kept")]
     public SwitchParameter NextKeptSet { get; set; }
@@ -83,7 +104,11 @@ public sealed class InvokePgRestoreDrillCommand : TargetCopyCmdlet
     protected override async Task ProcessTargetAsync(CancellationToken cancellation)
     {
         var point = ParameterSetName is "Chance" or "Kept" ? null : GivenPoint();
-        var request = CopyOf(new DrillRequest { Skipped = Skip, Keep = Keep }, point);
+        var request = CopyOf(new DrillRequest { Skipped = Skip, Keep = Keep }, point) with
+        {
+            StartsZabbix = StartZabbix,
+            ZabbixProgram = ZabbixProgram,
+        };
         var drill = NextKeptSet
             ? await NextKeptDrill.PrepareAsync(Deployment, request, Messages(), cancellation)
             : await RunDrill.PrepareAsync(Deployment, request, cancellation);

@@ -31,6 +31,9 @@ internal sealed record DrillReport(DrillScript Script, CopyOutput Output, UnitRe
     public DataCheck? Data { get; } =
         Output.ExitCode(CopyOutput.Data) == 0 ? new(Lines(Output, CopyOutput.Data)) : null;
 
+    /// <summary>The start of Zabbix; null if it was not requested.</summary>
+    public ZabbixTrialReport? ZabbixStart => Script.Zabbix is null ? null : new(Script, Output, NotRun());
+
     /// <summary>The checks, in the order in which they ran.</summary>
     public IEnumerable<DrCheck> Checks()
     {
@@ -40,6 +43,10 @@ internal sealed record DrillReport(DrillScript Script, CopyOutput Output, UnitRe
         yield return Program(
             PgDrillSubject.Amcheck, CopyOutput.Amcheck, "tables and indexes of all databases are valid");
         yield return Program(PgDrillSubject.Checksums, CopyOutput.Checksums, "the checksum of every page is correct");
+        if (ZabbixStart is { } start)
+        {
+            yield return start.Check();
+        }
     }
 
     /// <summary>The parts that are complete.</summary>
@@ -52,6 +59,7 @@ internal sealed record DrillReport(DrillScript Script, CopyOutput Output, UnitRe
             (PgDrillSubject.Zabbix, null, [CopyOutput.Commit, CopyOutput.Data]),
             (PgDrillSubject.Amcheck, null, [CopyOutput.Amcheck]),
             (PgDrillSubject.Checksums, null, [CopyOutput.Checksums]),
+            (PgDrillSubject.ZabbixStart, null, [CopyOutput.Zabbix]),
         })
         {
             if (parts.Select(Output.Elapsed).OfType<TimeSpan>().ToList() is { Count: > 0 } times)

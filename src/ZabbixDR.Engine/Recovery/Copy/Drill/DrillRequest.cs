@@ -11,6 +11,12 @@ public sealed record DrillRequest : CopyRequest
     /// <summary>Whether to keep the recovered instance running.</summary>
     public bool Keep { get; init; }
 
+    /// <summary>Whether to start the installed Zabbix server on the copy.</summary>
+    public bool StartsZabbix { get; init; }
+
+    /// <summary>Another Zabbix server to start on the copy, to rehearse an upgrade; null for none.</summary>
+    public string? ZabbixProgram { get; init; }
+
     /// <summary>Whether the set was chosen as a kept one. The drill then counts only for that set.</summary>
     internal bool IsInTurn { get; init; }
 }

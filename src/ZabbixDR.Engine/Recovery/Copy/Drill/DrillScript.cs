@@ -29,6 +29,9 @@ internal sealed record DrillScript(
     /// <summary>The check for a replay to the latest state; null for any other target.</summary>
     public LastCommitCheck? LastCommit { get; init; }
 
+    /// <summary>The Zabbix server to start on the copy; null for none.</summary>
+    public ZabbixTrial? Zabbix { get; init; }
+
     public CopyUnit Unit => new(Id, Place);
 
     public ScratchPlace Scratch => Unit.Scratch;
@@ -39,6 +42,7 @@ internal sealed record DrillScript(
         Parts =
         [
             new("Does", $"restore a copy, check it, and {(Request.Keep ? "keep it running" : "remove it")}"),
+            .. Zabbix is null ? [] : new QuestionPart[] { new("Starts", $"Zabbix {Zabbix.Version}, isolated") },
             new("From", $"{Path.Set.Label} ({ByteSize.ToText(Path.Set.DatabaseSize)})"),
             new("Target", $"{Target}"),
             new("Into", Scratch.Directory),
@@ -59,13 +63,14 @@ internal sealed record DrillScript(
         string[] checksums = [$"{Place.BinDirectory}/pg_checksums", "--check", "-D", Scratch.DataDirectory];
         var stop = server.StopCommand();
         var arguments = AsOwner.Arguments(
-            s_script,
+            Zabbix is null ? s_script : ZabbixTrial.Functions + s_script,
             Scratch.Directory, postgres.User, Place.BinDirectory, Request.Keep ? "yes" : "no",
             $"{new UnitFolder(Unit.Name).Path}/said",
             Restore(deployment), ShellQuoting.Quote(server.Command),
             LastCommit is null ? "" : Call(CopyOutput.Commit), Call(CopyOutput.Data),
             Unless(PgDrillSubject.Amcheck, amcheck), ShellQuoting.Quote([stop.Program, .. stop.Arguments]),
-            Unless(PgDrillSubject.Checksums, checksums), new Psql(server.Reached, ZabbixContent.AdmitOwner).ToString());
+            Unless(PgDrillSubject.Checksums, checksums), new Psql(server.Reached, ZabbixContent.AdmitOwner).ToString(),
+            Zabbix?.Call(Unit, server) ?? "");
         return Unit.Request(arguments, Request.TimeLimit);
 
         string Call(string part) => ShellQuoting.Quote(["sh", $"{Scratch.Directory}/check-{part}"]);

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
@@ -28,6 +29,7 @@ public sealed class RunDrill
     private readonly INode? _primary;
     private readonly IReadOnlyList<PgBackRestBackup> _sets;
     private ErrorCause? _cause;
+    private ZabbixTrialReport? _zabbix;
     private readonly IReadOnlyList<string> _unreadRepositories;
 
     private RunDrill(DeploymentSession deployment, DrillScript script, RecoveryWindows windows)
@@ -75,8 +77,7 @@ public sealed class RunDrill
         search = search with { IsForCopy = true };
         var path = await RecoveryJudge.RequireAsync(deployment, search, windows, isArchiving: false, cancellation)
             .ConfigureAwait(false);
-        var place = await CopyPlace.FindAsync(deployment, request, path.Set, RoomToRecover.Of(path.Set), cancellation)
-            .ConfigureAwait(false);
+        var (place, zabbix) = await FindPlaceAsync(deployment, request, path.Set, cancellation).ConfigureAwait(false);
         var target = path.TargetFor(search.Target);
         var script = new DrillScript(RunIdentity.NewId(Clock.Now), place, path, target, request)
         {
@@ -84,8 +85,24 @@ public sealed class RunDrill
             LastCommit = target.Kind == RecoveryTargetKind.Latest
                 ? new(windows.SpansOf(path.Set).First().Archive, path.Timeline)
                 : null,
+            Zabbix = zabbix,
         };
         return new RunDrill(deployment, script, windows);
+    }
+
+    private static async Task<(CopyPlace Place, ZabbixTrial? Zabbix)> FindPlaceAsync(
+        DeploymentSession deployment, DrillRequest request, PgBackRestBackup set, CancellationToken cancellation)
+    {
+        var wanted = request.StartsZabbix || request.ZabbixProgram is not null
+            ? await ZabbixTrial.ReadAsync(deployment, request.ZabbixProgram, cancellation).ConfigureAwait(false)
+            : null;
+        (ZabbixTrial? Trial, PlaceProblem? Problem) tried = default;
+        var place = await CopyPlace.FindAsync(deployment, request, set, RoomToRecover.Of(set), cancellation, TryAsync)
+            .ConfigureAwait(false);
+        return (place, tried.Trial);
+
+        async Task<PlaceProblem?> TryAsync(INode node) =>
+            wanted is null ? null : (tried = await wanted.TryAsync(node, cancellation).ConfigureAwait(false)).Problem;
     }
 
     /// <summary>Runs the drill.</summary>
@@ -128,7 +145,8 @@ public sealed class RunDrill
             await NodeUnits.StartAsync(shared, _script.ToUnit(_deployment), cancellation).ConfigureAwait(false);
             var end = await FollowAsync(changing, output, messages, cancellation).ConfigureAwait(false);
             var result = Describe(started, output, end);
-            await new DrillRecorder(_deployment, _script, _sets).WriteAsync(changing, result, messages, cancellation)
+            await new DrillRecorder(_deployment, _script, _sets)
+                .WriteAsync(changing, OfBackup(result), messages, cancellation)
                 .ConfigureAwait(false);
             await MarkDamageAsync(permit, messages, cancellation).ConfigureAwait(false);
             if (output.IsKept)
@@ -240,9 +258,19 @@ public sealed class RunDrill
     /// <summary><see cref="RestoreDrillFailed"/>, with another backup set if the repository is damaged.</summary>
     public Task<DrException> ExplainAsync(PgRestoreDrill drill, CancellationToken cancellation)
     {
+        if (OfBackup(drill).Passed)
+        {
+            return Task.FromResult(_zabbix!.ZabbixRehearsalFailed());
+        }
+
         var failure = RestoreDrillFailed(drill).CausedBy(_cause);
         return RepositoryDamage.ExplainCopyAsync(_deployment, _script.Path, _script.Target, failure, cancellation);
     }
+
+    // The result without what says nothing about the backup.
+    private PgRestoreDrill OfBackup(PgRestoreDrill drill) => _zabbix is { CountsForBackup: false }
+        ? drill with { Checks = [.. drill.Checks.Where(check => check.Id != ZabbixTrialReport.Id)] }
+        : drill;
 
     private static void Warn(IProgress<OperationMessage>? messages, string text) =>
         messages?.Report(new OperationMessage(IsWarning: true, text));
@@ -253,6 +281,7 @@ public sealed class RunDrill
         var report = new DrillReport(_script, output, end, postgres.Database);
         var log = output.Log;
         var phases = report.Phases().ToList();
+        _zabbix = report.ZabbixStart;
         _cause = log.Cause ?? report.Data?.Damage;
         var result = new PgRestoreDrill
         {
@@ -269,6 +298,7 @@ public sealed class RunDrill
             Checks = [.. report.Checks().Select(check => new PgDrillCheck(check))],
             Content = report.Data?.Content?.ByName.ToDictionary(fact => fact.Key, fact => fact.Value) ?? [],
             Phases = phases,
+            Zabbix = _zabbix?.Result,
             EstimatedRecovery = _estimate.At(phases),
         };
         return !output.IsKept ? result : result with

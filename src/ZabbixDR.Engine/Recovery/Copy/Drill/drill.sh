@@ -5,7 +5,7 @@
 # a connection attempt would write an error to its log.
 set -eu
 scratch=$1 user=$2 bin=$3 keep=$4 said=$5; shift 5
-restore=$1 serve=$2 commit=$3 data=$4 amcheck=$5 stop=$6 checksums=$7 admit=$8
+restore=$1 serve=$2 commit=$3 data=$4 amcheck=$5 stop=$6 checksums=$7 admit=$8 with_zabbix=$9
 tell() { printf '@%s %s\n' "$1" "$(date +%s.%N)"; }
 as() { eval "as_user \"\$user\" $1"; }
 check() {
@@ -22,10 +22,11 @@ tell_if_full() {
         echo "No space left on device: $scratch has no room for a WAL segment"
     fi
 }
+is_ready() { as_user "$user" sed -n 8p "$scratch/data/postmaster.pid" 2>/dev/null | grep -q '^ready'; }
 start() {
     as "$serve" &
     server=$!
-    until as_user "$user" sed -n 8p "$scratch/data/postmaster.pid" 2>/dev/null | grep -q '^ready'; do
+    until is_ready; do
         kill -0 "$server" 2>/dev/null || { tell_if_full; exit 1; }
         sleep 0.5
     done
@@ -52,6 +53,8 @@ if [ -z "$checksums" ]; then :
 elif as_user "$user" "$bin/pg_controldata" -D "$scratch/data" | grep -q '^Data page checksum version: *0$'; then echo "@skip checksums the cluster has no page checksums"
 else check checksums "$checksums"
 fi
+# Zabbix changes the copy, so it comes after the other checks.
+eval "$with_zabbix"
 if [ "$keep" = yes ]; then
     start
     as "$admit" || :

@@ -1,0 +1,94 @@
+# shellcheck shell=dash disable=SC2154 # drill.sh sets scratch, user, said, serve, stop and admit.
+# The part of a drill that starts a Zabbix server on the copy. It follows isolate-zabbix.sh.
+
+say() { cut -c 1-2000 | sed "s/^/@said $1 /"; }
+query() { set -- "$search_path $1" -q -U "$role"; eval "as_user \"\$user\" $psql \"\$@\""; }
+measure() {
+    query 'SELECT mandatory, pg_current_wal_insert_lsn(), pg_database_size(current_database()) FROM dbversion' | say "$1"
+}
+logged() { grep -qs -- "$1" "$work/zabbix.log"; }
+is_running() { kill -0 "$zabbix" 2>/dev/null && kill -0 "$server" 2>/dev/null; }
+
+# What Zabbix writes may fire the user's triggers, and they may call another server. So PostgreSQL gets no network
+# either, and does not see the sockets of this host.
+start_alone() {
+    # shellcheck disable=SC2016 # The inner shell expands these.
+    set -- unshare --net --mount sh -ec 'keep=$1; for folder in /run /tmp "$2"; do
+        case $keep/ in "$folder"/*) ;; *) [ ! -d "$folder" ] || mount -t tmpfs -o ro none "$folder" ;; esac
+        done; shift 2; exec "$@"' sh "$scratch" "$sockets" setpriv "--reuid=$user" "--regid=$(id -g -- "$user")" --init-groups
+    eval "\"\$@\" $serve -c unix_socket_permissions=0777" >"$work/postgres.log" 2>&1 &
+    server=$!
+    until is_ready; do
+        kill -0 "$server" 2>/dev/null || { tail -n 3 "$work/postgres.log"; return 1; }
+        sleep 0.5
+    done >"$said"
+}
+
+# Whoever has the socket could otherwise log in as the superuser, so only Zabbix's role is trusted. If a vault has
+# the name of that role, the owner of the tables stands in.
+admit_zabbix() {
+    if [ -z "$role" ]; then
+        as "$admit" || return
+        role=$(echo "SELECT pg_get_userbyid(relowner) FROM pg_class WHERE relname = 'dbversion' ORDER BY oid LIMIT 1" | as "$superuser")
+    fi
+    printf 'local all "%s" trust\nlocal all all peer\n' "$(printf %s "$role" | sed 's/"/""/g')" |
+        as_user "$user" tee "${socket%/*}/hba.conf" >/dev/null
+    as "$superuser -c 'SELECT pg_reload_conf()'" >/dev/null
+}
+
+# "server #0 started" comes before the configuration is loaded, and a small cache can still end the server then.
+follow_zabbix() {
+    local shown progress seconds
+    shown=
+    until logged 'started \[history syncer'; do
+        if ! is_running || logged 'database is down'; then return 1; fi
+        progress=$(grep -so 'completed [0-9]*% of database upgrade' "$work/zabbix.log" | tail -n 1)
+        [ "$progress" = "$shown" ] || echo "@progress Zabbix has $progress"
+        shown=$progress
+        sleep 0.5
+    done
+    seconds=0 stored=${items:+f}
+    while [ "$seconds" -lt 10 ] || { [ "$stored" = f ] && [ "$seconds" -lt 60 ]; }; do
+        sleep 2
+        is_running || return 1
+        seconds=$((seconds + 2)) new="WHERE itemid IN ($items) AND clock BETWEEN $since AND $(date +%s)"
+        [ "$stored" != f ] || stored=$(query "SELECT EXISTS (SELECT FROM history $new) OR EXISTS (SELECT FROM history_uint $new)")
+    done
+    echo "@said stored $stored"
+}
+
+run_zabbix() {
+    since=$(date +%s)
+    isolated "$work" "$unit" "$program" -f "$sockets" -p "BindsTo=$drill" -p "MemoryMax=$memory" -p MemorySwapMax=0 \
+        -p "BindReadOnlyPaths=$socket:/drill/${socket##*/}" "--setenv=SETTINGS=DBUser=$role
+$settings" 2>"$said" &
+    zabbix=$!
+    if follow_zabbix; then code=0; else code=1; fi
+    systemctl stop -- "$unit" 2>/dev/null || :
+    wait "$zabbix" || :
+    if ! logged '^isolated$'; then cat -- "$work/zabbix.log" >>"$said" 2>/dev/null; return 1; fi
+    # The beginning has the versions, and the end has the error.
+    grep -v ' started \[' "$work/zabbix.log" | awk 'NR <= 200 { print; next } { last[NR % 200] = $0 }
+        END { for (n = (NR > 400 ? NR - 199 : 201); n <= NR; n++) print last[n % 200] }' | say zabbix
+    measure after
+    echo "@code zabbix $code"
+}
+
+start_zabbix() {
+    unit=$1 drill=$2 program=$3 memory=$4 sockets=$5 socket=$6 superuser=$7 psql=$8 role=$9
+    search_path=${10} silence=${11} settings=${12} work=${said%/*}
+    tell 'begin zabbix'
+    if ! has_memory "$memory"; then echo 'the node no longer has the memory for it' | say unstarted
+    elif ! start_alone; then say unstarted <"$said"
+    else
+        if admit_zabbix 2>"$said" && items=$(query "$silence" 2>"$said"); then
+            measure before
+            run_zabbix || say unstarted <"$said"
+        else say unprepared <"$said"
+        fi
+        as "$stop" >/dev/null || :
+        wait "$server" || :
+        echo 'local all all trust' | as_user "$user" tee "${socket%/*}/hba.conf" >/dev/null
+    fi
+    tell 'end zabbix'
+}
