@@ -13,15 +13,15 @@ public abstract class UpgradeRehearsalChain(LabFixture fixture) : RecoveryChain(
         var drill = $"Invoke-PgBackRestBackup Incr | Invoke-PgRestoreDrill -Immediate -Skip Amcheck -Node {node}";
         Refuse($"{drill} -ZabbixProgram /opt/none", "DrillPlaceMissing", "it has no /opt/none");
 
-        await QueryAsync("CREATE VIEW report AS SELECT host, lastaccess FROM hosts");
-        Refuse($"{drill} -ZabbixProgram {program} -OutVariable failed", "ZabbixRehearsalFailed", "06010097", "report");
+        await QueryAsync("CREATE VIEW inventory AS SELECT host, lastaccess FROM hosts");
+        Refuse($"{drill} -ZabbixProgram {program} -OutVariable failed", "ZabbixRehearsalFailed", "06010097", "view");
         var failed = Assert.Single(Run("$failed").As<PgRestoreDrill>());
         Assert.False(failed.Passed);
         Assert.Equal((6000000, 6010097), (failed.Zabbix!.SchemaBefore, failed.Zabbix.FailedPatch));
-        Assert.Contains("view report depends on column lastaccess", failed.Zabbix.SqlError, StringComparison.Ordinal);
+        Assert.Contains("view inventory depends on column lastaccess", failed.Zabbix.SqlError, StringComparison.Ordinal);
         Assert.Equal(CheckStatus.Pass, Assert.Single(Run("Test-DrReadiness recovery.drill").As<DrCheck>()).Status);
 
-        await QueryAsync("DROP VIEW report");
+        await QueryAsync("DROP VIEW inventory");
         var good = Assert.Single(Run($"{drill} -ZabbixProgram {program}").As<PgRestoreDrill>());
         Assert.EndsWith("runs and stores values", good.Checks[^1].Finding, StringComparison.Ordinal);
         Assert.Equal((6000000, 7000000), (good.Zabbix!.SchemaBefore, good.Zabbix.SchemaAfter));

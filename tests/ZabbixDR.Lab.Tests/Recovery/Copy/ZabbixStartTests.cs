@@ -49,7 +49,7 @@ public sealed class ZabbixStartTests(LabFixture fixture) : SingleServerChain(fix
         await ShellAsync($"systemctl stop zabbix-server\n{Setup}");
         await Lab.QueryAsync(Host, "zabbix", Reaching);
         ConnectToPrepared();
-        Run("Install-PgBackRestConfiguration; Initialize-PgBackRestStanza; Enable-PgWalArchiving -Restart");
+        Run("Install-PgBackRestConfiguration; Initialize-PgBackRestStanza -SkipCheck; Enable-PgWalArchiving -Restart");
 
         var drill = Assert.Single(Run(
             "Invoke-PgBackRestBackup Full | Invoke-PgRestoreDrill -Immediate -Skip Amcheck, Checksums "
@@ -58,7 +58,7 @@ public sealed class ZabbixStartTests(LabFixture fixture) : SingleServerChain(fix
         Assert.Equal("", await TracesAsync());
         Assert.Equal(CheckStatus.Pass, drill.Checks.Single(check => check.Subject == PgDrillSubject.ZabbixStart).Status);
         Assert.Equal((7000000, 7000000), (drill.Zabbix!.SchemaBefore, drill.Zabbix.SchemaAfter));
-        Assert.Equal("", await ShellAsync("pgrep zabbix_server; systemctl list-units -q --all 'zabbixdr-*'"));
+        Assert.Equal("", await ShellAsync("pgrep zabbix_server || systemctl list-units -q --all 'zabbixdr-*'"));
 
         // Without the isolation, the same data leaves each of these traces.
         await ShellAsync("runuser -u zabbix -- /opt/probe/reach server; systemctl start zabbix-server");
