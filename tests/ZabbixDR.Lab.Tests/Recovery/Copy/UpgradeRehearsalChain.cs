@@ -18,7 +18,7 @@ public abstract class UpgradeRehearsalChain(LabFixture fixture) : RecoveryChain(
         var failed = Assert.Single(Run("$failed").As<PgRestoreDrill>());
         Assert.False(failed.Passed);
         Assert.Equal((6000000, 6010097), (failed.Zabbix!.SchemaBefore, failed.Zabbix.FailedPatch));
-        Assert.Contains("view inventory depends on column lastaccess", failed.Zabbix.SqlError, StringComparison.Ordinal);
+        Assert.Contains("inventory depends on column lastaccess", failed.Zabbix.SqlError, StringComparison.Ordinal);
         Assert.Equal(CheckStatus.Pass, Assert.Single(Run("Test-DrReadiness recovery.drill").As<DrCheck>()).Status);
 
         await QueryAsync("DROP VIEW inventory");

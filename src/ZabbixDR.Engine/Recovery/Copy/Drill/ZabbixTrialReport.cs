@@ -40,10 +40,12 @@ internal sealed partial class ZabbixTrialReport(
 
     /// <summary>
     /// Whether a failure means that the backup gives no working Zabbix. That takes the installed program, with the
-    /// version of the recovered schema, and a node that was able to run it.
+    /// version of the recovered schema, and an error of its own: the drill's node may have ended it too.
     /// </summary>
     public bool CountsForBackup => script.Request.ZabbixProgram is null
-        && (output.TextOf("unprepared") != "" || (output.ExitCode(CopyOutput.Zabbix) is not null && IsSameVersion));
+        && (output.TextOf("unprepared") != "" || (IsSameVersion && (Error ?? _log.Refused?.Finding) is not null));
+
+    private string? Error => First(Fatal()) ?? First(FailedQuery());
 
     private bool IsSameVersion => _before is { Schema: var schema }
         && script.Zabbix!.Version!.StartsWith($"{ZabbixVersion.Of(schema)}.", StringComparison.Ordinal);
@@ -120,9 +122,12 @@ internal sealed partial class ZabbixTrialReport(
         { State: ZabbixStartState.SchemaNewer } => (
             CheckStatus.Fail, $"{name} is older than the schema, which is {_before?.Schema}",
             "Name the program of the schema's version, or a newer one, with -ZabbixProgram."),
+        _ when Error is { } error =>
+            (CheckStatus.Fail, $"{name} did not keep running: {error}", $"Correct that in production, {Again}"),
         _ => (
-            CheckStatus.Fail, $"{name} did not keep running: {First(Fatal()) ?? First(FailedQuery()) ?? _lines[^1]}",
-            $"Correct that in production, {Again}"),
+            CheckStatus.Fail, $"{name} ended after this line of its log: {_lines[^1]}",
+            $"It may have needed more than {ByteSize.ToText(script.Zabbix!.Memory)} of memory. To see why, run on "
+            + $"the drill's node: journalctl -u zabbixdr-{script.Id}-zabbix"),
     };
 
     private string? First(Regex pattern) =>

@@ -67,9 +67,10 @@ $settings" 2>"$said" &
     systemctl stop -- "$unit" 2>/dev/null || :
     wait "$zabbix" || :
     if ! logged '^isolated$'; then cat -- "$work/zabbix.log" >>"$said" 2>/dev/null; return 1; fi
-    # The beginning has the versions, and the end has the error.
-    grep -v ' started \[' "$work/zabbix.log" | awk 'NR <= 200 { print; next } { last[NR % 200] = $0 }
-        END { for (n = (NR > 400 ? NR - 199 : 201); n <= NR; n++) print last[n % 200] }' | say zabbix
+    # Without a network, the server logs a line for nearly each item. Only its errors count once it runs.
+    start=$(awk '/ started \[history syncer/ { exit } END { print NR }' "$work/zabbix.log")
+    awk -v start="$start" '(NR > start - 300 && NR <= start && !/ started \[/) ||
+        (/\[Z300|please increase|Got signal|database upgrade f|automatic database/ && n++ < 50)' "$work/zabbix.log" | say zabbix
     measure after
     echo "@code zabbix $code"
 }

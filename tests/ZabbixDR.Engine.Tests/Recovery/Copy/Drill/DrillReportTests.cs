@@ -177,7 +177,7 @@ public sealed class DrillReportTests
         return new DrillReport(script, output, new UnitReading(script.Unit.Name, end) { ExitCode = 1 }, "zabbix");
     }
 
-    private static DrillScript Script()
+    internal static DrillScript Script()
     {
         var stopped = new DateTimeOffset(2026, 11, 29, 17, 40, 38, TimeSpan.Zero);
         var target = RecoveryTarget.To(new DateTimeOffset(2027, 1, 4, 22, 38, 56, TimeSpan.Zero), exclusive: false);
