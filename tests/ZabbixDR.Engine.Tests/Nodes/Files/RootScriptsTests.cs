@@ -47,6 +47,8 @@ public sealed partial class RootScriptsTests
         ["wal-dump.sh"] = "run by the database's user",
         ["MountRepository.cs"] = "run by pgBackRest's user",
         ["unit-start.sh"] = "/var/lib/zabbixdr is root's",
+        ["isolate-zabbix.sh"] = "/var/lib/zabbixdr and /run are root's",
+        ["start-zabbix.sh"] = "/var/lib/zabbixdr is root's",
         ["UnitForget.cs"] = "/var/lib/zabbixdr is root's",
         ["SharedNode.cs"] = "/var/lib/zabbixdr is root's",
         ["KeptRecord.cs"] = "/var/lib/zabbixdr is root's",

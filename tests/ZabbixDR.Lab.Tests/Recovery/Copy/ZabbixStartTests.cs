@@ -56,7 +56,8 @@ public sealed class ZabbixStartTests(LabFixture fixture) : SingleServerChain(fix
             + "-ZabbixProgram /opt/probe/zabbix_server").As<PgRestoreDrill>());
 
         Assert.Equal("", await TracesAsync());
-        Assert.Equal(CheckStatus.Pass, drill.Checks.Single(check => check.Subject == PgDrillSubject.ZabbixStart).Status);
+        Assert.Equal(
+            (PgDrillSubject.ZabbixStart, CheckStatus.Pass), (drill.Checks[^1].Subject, drill.Checks[^1].Status));
         Assert.Equal((7000000, 7000000), (drill.Zabbix!.SchemaBefore, drill.Zabbix.SchemaAfter));
         Assert.Equal("", await ShellAsync("pgrep zabbix_server || systemctl list-units -q --all 'zabbixdr-*'"));
 

@@ -86,7 +86,7 @@ internal sealed partial record ZabbixTrial(string Program, ZabbixStartup? Produc
                 (this with { Program = path, Version = release.Groups[1].Value }, null),
             ["found", _, "isolated", ..] => (null, new(
                 $"{Program} does not run there as a Zabbix server ({said})",
-                $"Name the program zabbix_server for PostgreSQL, and install the libraries that it needs. {OtherNode}")),
+                $"Name a zabbix_server for PostgreSQL, and install the libraries that it needs. {OtherNode}")),
             ["missing", ..] => (null, new(
                 $"it has no {Program}",
                 "Unpack the package of the Zabbix server on the drill's node, with dpkg -x or rpm2cpio, and name its "
