@@ -12,7 +12,7 @@ internal sealed record SchemaFit(string Release, Version Schema)
     private const string Script =
         """
         program=$(systemctl show -p ExecStart -- "$1" | sed -n 's|^[^/]*\(/[^ ]*/zabbix_server[_a-z]*\) ;.*|\1|p')
-        [ -n "$program" ] || { echo "$1 does not start zabbix_server itself" >&2; exit 1; }
+        [ -n "${program:=$2}" ] || { echo "$1 does not start zabbix_server itself" >&2; exit 1; }
         "$program" -V
         """;
 
@@ -34,14 +34,15 @@ internal sealed record SchemaFit(string Release, Version Schema)
             : null;
 
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
-    public static async Task<SchemaFit?> ReadAsync(INode node, string unit, Version schema, CancellationToken stop)
-    {
-        var command = new ObservingCommand("sh", "-c", Script, "zabbixdr", unit)
+    public static async Task<SchemaFit?> ReadAsync(INode node, string unit, Version schema, CancellationToken stop) =>
+        Of((await node.RunAsync(VersionCommand(unit), stop).ConfigureAwait(false)).Output, schema);
+
+    /// <summary>Runs the unit's own program with -V: another one may come first in the PATH.</summary>
+    public static ObservingCommand VersionCommand(string unit, string otherwise = "") =>
+        new("sh", "-c", Script, "zabbixdr", unit, otherwise)
         {
             Title = "a script that asks the Zabbix server for its version",
         };
-        return Of((await node.RunAsync(command, stop).ConfigureAwait(false)).Output, schema);
-    }
 
     /// <summary>Whether a logged start was of this program and schema, and not from before a rollback.</summary>
     public bool IsOf(ZabbixStartLog start) => (start.Release ?? Release) == Release && start switch

@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Tests.Nodes;
+using ZabbixDR.Engine.Tests.Recovery.Simulation;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Tests.Recovery;
@@ -30,7 +31,9 @@ public sealed class UnreadGuardTests
     [Fact]
     public async Task A_Zabbix_server_that_does_not_tell_its_version_is_named()
     {
-        var (known, unread) = await SchemaMismatch.ReadInstalledAsync([s_node], default);
+        var topology = new SimulatedDeployment(0, topology: SimulatedTopology.WithZabbix).Session.Topology;
+
+        var (known, unread) = await SchemaMismatch.ReadInstalledAsync(topology, [s_node], default);
 
         Assert.Empty(known);
         Assert.Contains("of a ", Assert.Single(unread));

@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>The data is that of a real Zabbix 6.0, and the host gets the packages of 7.0.</summary>
@@ -49,6 +51,26 @@ public sealed class SingleServerNewerZabbixTests(LabFixture fixture) : SingleSer
         var advice = Assert.Single(run.ToDo, task => task.Contains("systemctl", StringComparison.Ordinal));
         await ShellAsync(advice[advice.IndexOf("systemctl", StringComparison.Ordinal)..]);
         await RequireValueAsync("7000000");
+    }
+
+    [Fact]
+    [Trait(TestMethod.MinutesTrait, "2")]
+    public async Task A_rollback_does_not_start_a_newer_server_that_the_unit_has_got_meanwhile()
+    {
+        const string DropIn = "/etc/systemd/system/zabbix-server.service.d/new.conf";
+        await BeginWithOldZabbixAsync();
+        var program = await Releases.UnpackAsync(Host);
+        await ShellAsync(
+            $@"printf '[Service]\nExecStart=\nExecStart={program} -f\n' | install -Dm644 /dev/stdin {DropIn}; "
+            + "systemctl daemon-reload");
+
+        var said = Run(
+            "try { Restore-PgPointInTime -Latest -StopFirst -ErrorAction Stop } catch { \"$_\" }").Output[^1];
+
+        await RequireStoppedAfterRebootAsync();
+        await ShellAsync($"rm {DropIn}; systemctl daemon-reload");
+        Run(Assert.Single(Regex.Matches($"{said}", @"(?<=resume with: )Resume-DrRun [\w-]+")).Value);
+        await RequireValueAsync("6000000");
     }
 
     private async Task BeginWithOldZabbixAsync()

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Configuration.Packages;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Acceptance;
@@ -21,14 +22,15 @@ internal sealed partial record SchemaMismatch(
     public string Text => $"the recovered data has {this}";
 
     // The patches between two releases have an odd minor version.
-    private bool IsHalfway => Schema.Minor % 2 == 1;
+    public bool IsHalfway => Schema.Minor % 2 == 1;
 
     /// <summary>Asks the installed programs for their versions.</summary>
     /// <returns>The versions, and a text for each server that has not told its own.</returns>
     public static async Task<((string Node, Version Version)[] Known, string[] Unread)> ReadInstalledAsync(
-        IEnumerable<INode> servers, CancellationToken cancellation)
+        DrTopology topology, IEnumerable<INode> servers, CancellationToken cancellation)
     {
-        var command = new ObservingCommand("zabbix_server", "-V") { User = "root" };
+        var unit = new NodePaths(topology, PlatformLayout.Debian).ZabbixServerUnit;
+        var command = SchemaFit.VersionCommand(unit, otherwise: "zabbix_server") with { User = "root" };
         var answers = await Task.WhenAll(servers.Select(async node =>
         {
             var (said, failure) = await DrException.TryAsync(() => node.RunAsync(command, cancellation))

@@ -173,7 +173,9 @@ internal static class PointInTimeUndoPlan
             .. first.Select(Unfence),
             waits ? WaitForWrites.For(deployment, primaryNode, "its old data", 0, NothingToUndo) : null,
             .. patronis.Except(first).Select(Unfence),
-            zabbix.Count == 0 || isPrimaryLost ? null : CompareZabbixSchema.Plan(primaryNode),
+            zabbix.Count == 0 || isPrimaryLost
+                ? null
+                : CompareZabbixSchema.Plan(primaryNode) with { IsRollback = true },
             .. zabbix.Select(Unfence),
             zabbix.Count == 0 ? null : WaitForZabbix.Plan(),
             .. replicas.Select(fence => WaitForReplica.Plan(deployment.Nodes.Get(fence.Node!), primaryNode, 0)),

@@ -96,8 +96,8 @@ internal sealed record SiteFacts(IReadOnlyList<INode> Named, IReadOnlyList<HostT
     private static async Task RequireSameZabbixAsync(
         DeploymentSession deployment, ServingDatabase database, List<HostToRebuild> hosts, CancellationToken stop)
     {
-        var (installed, _) = await SchemaMismatch.ReadInstalledAsync(hosts.Select(host => host.Node), stop)
-            .ConfigureAwait(false);
+        var (installed, _) = await SchemaMismatch
+            .ReadInstalledAsync(deployment.Topology, hosts.Select(host => host.Node), stop).ConfigureAwait(false);
         var schema = await ZabbixVersion.ReadAsync(deployment.Postgres, database.Primary.Node, stop)
             .ConfigureAwait(false);
         if (SchemaMismatch.Find(schema, installed) is { } mismatch)

@@ -29,7 +29,7 @@ internal static class SimulatedLooks
                 Ok(string.Join('\n', doors.Where(door => !node.Deployment.Node(door.Split('.')[0]).IsOff))),
             ("journalctl", [.., $"_SYSTEMD_UNIT={SimulatedSettings.LoadBalancer}"]) => Ok("cannot bind socket\n"),
             ("journalctl", _) => Ok(),
-            ("zabbix_server", ["-V"]) => Ok("zabbix_server (Zabbix) 7.0.22\n"),
+            ("sh", ["-c", _, _, _, "zabbix_server"]) => Ok("zabbix_server (Zabbix) 7.0.22\n"),
             ("sed" or "ls", [.., "--", var path]) when path.StartsWith("/etc/pgbackrest", StringComparison.Ordinal) =>
             new CommandResult(2, "", $"{path}: No such file or directory"),
             ("cat", ["/etc/os-release"]) => Ok("ID=debian\nPRETTY_NAME=\"Debian\"\n"),

@@ -25,13 +25,14 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
     public static async Task<ExaminedData> ReadAsync(
         QueriedServer copy,
         Task<DataSurvey?> inUse,
+        DrTopology topology,
         IEnumerable<INode> zabbixServers,
         CancellationToken cancellation)
     {
         var surveying = DataSurvey.ReadAsync(copy, cancellation);
         var finding = RetentionJob.FindAsync(copy, cancellation);
         var subscriptions = copy.ReadAsync<string[]>(Psql.MaintenanceDatabase, EnabledSubscriptions, cancellation);
-        var versions = SchemaMismatch.ReadInstalledAsync(zabbixServers, cancellation);
+        var versions = SchemaMismatch.ReadInstalledAsync(topology, zabbixServers, cancellation);
         await Task.WhenAll(inUse, surveying, finding, subscriptions, versions).ConfigureAwait(false);
         var (now, then) = (await inUse.ConfigureAwait(false), await surveying.ConfigureAwait(false));
         var (jobs, unread) = await finding.ConfigureAwait(false);

@@ -22,6 +22,7 @@ internal abstract record ExaminingStep : StandaloneServerStep
         ExaminedData.ReadAsync(
             Recovered,
             inUse,
+            Deployment.Topology,
             Deployment.Nodes.With(NodeRole.ZabbixServer).Where(node => RunNodes.IsReached(node.Name)),
             cancellation);
 

@@ -176,7 +176,8 @@ internal record CheckRecoveredData : StandaloneServerStep
     {
         var servers = Deployment.Nodes.With(NodeRole.ZabbixServer)
             .Where(node => ComparesZabbix && RunNodes.IsReached(node.Name));
-        var (installed, _) = await SchemaMismatch.ReadInstalledAsync(servers, cancellation).ConfigureAwait(false);
+        var (installed, _) = await SchemaMismatch.ReadInstalledAsync(Deployment.Topology, servers, cancellation)
+            .ConfigureAwait(false);
         return int.TryParse(data.Content?.Version, CultureInfo.InvariantCulture, out var schema)
             && SchemaMismatch.Find(schema, null, installed) is { } mismatch
             ? [mismatch.ToFinding()]

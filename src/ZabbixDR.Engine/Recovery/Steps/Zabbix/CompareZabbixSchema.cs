@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Acceptance;
@@ -17,6 +18,10 @@ internal sealed record CompareZabbixSchema : NodeStep
 
     /// <summary>The run's final backup, which then finds that it is done; null if the run takes none.</summary>
     public TakeFullBackup? Backup { get; init; }
+
+    /// <summary>Whether the run is a rollback. That leaves the old data as it was, and starts no upgrade.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRollback { get; init; }
 
     public static CompareZabbixSchema Plan(INode primary, TakeFullBackup? backup = null) => new()
     {
@@ -45,7 +50,8 @@ internal sealed record CompareZabbixSchema : NodeStep
     {
         var reading = DrException.TryAsync(() => ZabbixVersion.ReadAsync(Deployment.Postgres, Seen, cancellation));
         var servers = Deployment.Nodes.With(NodeRole.ZabbixServer).Where(node => RunNodes.IsReached(node.Name));
-        var (installed, unread) = await SchemaMismatch.ReadInstalledAsync(servers, cancellation).ConfigureAwait(false);
+        var (installed, unread) = await SchemaMismatch.ReadInstalledAsync(Deployment.Topology, servers, cancellation)
+            .ConfigureAwait(false);
         var (schema, failure) = await reading.ConfigureAwait(false);
         foreach (var what in failure is null ? unread : [$"the schema ({failure.Finding})"])
         {
@@ -58,6 +64,11 @@ internal sealed record CompareZabbixSchema : NodeStep
             return;
         }
 
+        if (IsRollback && mismatch is { IsUpgrade: true, IsTotal: true, IsHalfway: false })
+        {
+            throw ZabbixWouldUpgrade(mismatch);
+        }
+
         messages?.Report(new(IsWarning: true, $"The database has {mismatch}."));
         var text = $"The run found {mismatch}.";
         if (mismatch.IsUpgrade && Backup is not null && Resumption is not { SkipsBackup: true })
@@ -68,6 +79,14 @@ internal sealed record CompareZabbixSchema : NodeStep
         var facts = new Dictionary<string, string> { [StepState.ToDoFact] = $"{text} See zabbix-upgrade.md." };
         _look = StepState.Done(text) with { Facts = mismatch.IsUpgrade ? facts : [] };
     }
+
+    /// <error>A rollback has left Zabbix stopped, because the installed server would upgrade the old data.</error>
+    private DrException ZabbixWouldUpgrade(SchemaMismatch mismatch) => DrException.Of(
+        DrErrorKind.Precondition,
+        Node,
+        What,
+        $"the database has {mismatch}",
+        $"PostgreSQL runs on the old data, and Zabbix stays stopped. Install Zabbix {mismatch.Schema} again.");
 
     private async Task<string> BackUpAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
