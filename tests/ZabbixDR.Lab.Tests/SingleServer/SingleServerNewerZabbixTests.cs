@@ -55,7 +55,7 @@ public sealed class SingleServerNewerZabbixTests(LabFixture fixture) : SingleSer
 
     [Fact]
     [Trait(TestMethod.MinutesTrait, "2")]
-    public async Task A_rollback_does_not_start_a_newer_server_that_the_unit_has_got_meanwhile()
+    public async Task No_restart_and_no_rollback_starts_a_newer_server_that_the_unit_has_got_meanwhile()
     {
         const string DropIn = "/etc/systemd/system/zabbix-server.service.d/new.conf";
         await BeginWithOldZabbixAsync();
@@ -64,6 +64,11 @@ public sealed class SingleServerNewerZabbixTests(LabFixture fixture) : SingleSer
             $@"printf '[Service]\nExecStart=\nExecStart={program} -f\n' | install -Dm644 /dev/stdin {DropIn}; "
             + "systemctl daemon-reload");
 
+        await ShellAsync("echo '#' >>/etc/zabbix/zabbix_server.conf");
+        Refuse(
+            "Restore-DrConfiguration -Path /etc/zabbix/zabbix_server.conf -RestartService", "StepFailed",
+            "It was not restarted");
+        Run("Get-DrRun | Where-Object Status -eq Failed | Stop-DrRun");
         var said = Run(
             "try { Restore-PgPointInTime -Latest -StopFirst -ErrorAction Stop } catch { \"$_\" }").Output[^1];
 

@@ -1,5 +1,7 @@
 using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Configuration.Packages;
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Topology;
@@ -41,6 +43,25 @@ internal sealed partial record SchemaMismatch(
         return (
             [.. answers.Where(one => one.Version is not null).Select(one => (one.Name, one.Version!))],
             [.. answers.Where(one => one.Version is null).Select(one => $"the Zabbix of {one.Name} ({one.Why})")]);
+    }
+
+    /// <summary>
+    /// A running server outlives the upgrade of its package, and its restart then upgrades the database. Call this
+    /// before a restart that has another purpose. What cannot be read does not prevent it.
+    /// </summary>
+    /// <exception cref="DrException"><c>ZabbixRestartRefused</c>.</exception>
+    public static async Task RequireNoUpgradeAsync(DeploymentSession deployment, INode server, CancellationToken stop)
+    {
+        var (installed, _) = await ReadInstalledAsync(deployment.Topology, [server], stop).ConfigureAwait(false);
+        var (schema, _) = await DrException.TryAsync(async () =>
+        {
+            var primary = await FindPrimary.RunAsync(deployment, stop).ConfigureAwait(false);
+            return await ZabbixVersion.ReadAsync(deployment.Postgres, primary.Node, stop).ConfigureAwait(false);
+        }).ConfigureAwait(false);
+        if (Find(schema, installed) is { IsUpgrade: true, IsHalfway: false } mismatch)
+        {
+            throw mismatch.ZabbixRestartRefused(server.Name);
+        }
     }
 
     /// <summary>The major version in the output of -V; null for a prerelease, whose schema differs.</summary>
@@ -107,6 +128,14 @@ internal sealed partial record SchemaMismatch(
         "Nothing was changed. " + (IsHalfway
             ? "Roll that upgrade back, install the old version there, and repeat the command: see zabbix-upgrade.md."
             : $"Install Zabbix {Schema} there, and repeat the command. Upgrade Zabbix only after the rebuild."));
+
+    /// <error>Zabbix was not restarted, because the installed server would upgrade the database.</error>
+    private DrException ZabbixRestartRefused(string node) => DrException.Of(
+        DrErrorKind.Precondition,
+        node,
+        "Restarting Zabbix",
+        $"the database has {this}",
+        $"It was not restarted. Install Zabbix {Schema} again, or upgrade on purpose: see zabbix-upgrade.md.");
 
     [GeneratedRegex(@"\(Zabbix\) ([0-9]{1,3}\.[0-9]{1,3})\.[0-9]+(?![0-9]|alpha|beta)")]
     private static partial Regex Release();

@@ -3,11 +3,13 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Observation.SingleServer;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Prerequisites;
 using ZabbixDR.Engine.Runs.Waits;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Configuration;
 
@@ -154,6 +156,11 @@ internal sealed record RestartService : NodeStep
         if (Kind is ServiceKind.Postgres or ServiceKind.PostgresReload)
         {
             await RequireStartableAsync(cancellation).ConfigureAwait(false);
+        }
+
+        if (Unit == new NodePaths(Deployment.Topology, PlatformLayout.Debian).ZabbixServerUnit)
+        {
+            await SchemaMismatch.RequireNoUpgradeAsync(Deployment, Seen, cancellation).ConfigureAwait(false);
         }
 
         if (Kind == ServiceKind.Patroni)

@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Copy.Space;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
@@ -180,6 +181,7 @@ internal sealed class CarryHistory(
         messages?.Report(OperationMessage.Of(new OperationProgress($"Restarting the Zabbix server on {host.Name}")));
         try
         {
+            await SchemaMismatch.RequireNoUpgradeAsync(deployment, host, cancellation).ConfigureAwait(false);
             var platform = await NodePlatform.ReadAsync(host, cancellation).ConfigureAwait(false);
             var unit = new NodePaths(deployment.Topology, platform).ZabbixServerUnit;
             var restart = new ChangingCommand("systemctl", "restart", unit) { User = "root", TimeLimit = s_restart };
