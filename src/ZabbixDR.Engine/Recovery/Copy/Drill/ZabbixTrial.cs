@@ -86,11 +86,13 @@ internal sealed partial record ZabbixTrial(string Program, ZabbixStartup? Produc
                 (this with { Program = path, Version = release.Groups[1].Value }, null),
             ["found", _, "isolated", ..] => (null, new(
                 $"{Program} does not run there as a Zabbix server ({said})",
-                $"Name a zabbix_server for PostgreSQL, and install the libraries that it needs. {OtherNode}")),
+                "Name a zabbix_server for PostgreSQL that any account may run, and install the libraries that it "
+                + $"needs. {OtherNode}")),
             ["missing", ..] => (null, new(
                 $"it has no {Program}",
-                "Unpack the package of the Zabbix server on the drill's node, with dpkg -x or rpm2cpio, and name its "
-                + "program with -ZabbixProgram. Do not install a newer version on a node that runs Zabbix.")),
+                "For -ZabbixProgram, unpack the server's package on the drill's node, with dpkg -x or rpm2cpio. For "
+                + "-StartZabbix or the schedule, mask the unit zabbix-server there, and install the version that "
+                + "production has. Do not install a newer version on a node that runs Zabbix.")),
             ["memory", var available, ..] => (null, new(
                 $"it has {ByteSize.ToText(long.Parse(available, CultureInfo.InvariantCulture))} of memory available, "
                 + $"and a second Zabbix server needs {ByteSize.ToText(Memory)}",

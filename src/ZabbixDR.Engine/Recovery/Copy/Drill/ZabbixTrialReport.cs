@@ -116,7 +116,7 @@ internal sealed partial class ZabbixTrialReport(
         { State: ZabbixStartState.UpgradeFailed } => (
             CheckStatus.Fail,
             $"{name} stopped its upgrade of schema {_before?.Schema}"
-                + $"{(_log.FailedPatch is { } patch ? $" at patch {patch:D8}" : "")}: {_log.SqlError ?? _log.Line}",
+                + $"{(_log.FailedPatch is { } patch ? $" at patch {patch:D8}" : "")}: {Result.SqlError ?? _log.Line}",
             $"Do not upgrade yet. Remove the cause in production, take a backup, {Again}"),
         { Refused: { } refused } => (CheckStatus.Fail, $"{name} does not start. {refused.Finding}", refused.Remedy),
         { State: ZabbixStartState.SchemaNewer } => (
@@ -125,9 +125,9 @@ internal sealed partial class ZabbixTrialReport(
         _ when Error is { } error =>
             (CheckStatus.Fail, $"{name} did not keep running: {error}", $"Correct that in production, {Again}"),
         _ => (
-            CheckStatus.Fail, $"{name} ended after this line of its log: {_lines[^1]}",
-            $"It may have needed more than {ByteSize.ToText(script.Zabbix!.Memory)} of memory. To see why, run on "
-            + $"the drill's node: journalctl -u zabbixdr-{script.Id}-zabbix"),
+            CheckStatus.Fail, $"{name} ended after this line of its log: {_lines[^1].Trim()}",
+            $"If that line has no cause, it may have needed more than {ByteSize.ToText(script.Zabbix!.Memory)} of "
+            + $"memory. To see that, run on the drill's node: journalctl -u zabbixdr-{script.Id}-zabbix"),
     };
 
     private string? First(Regex pattern) =>
@@ -137,11 +137,11 @@ internal sealed partial class ZabbixTrialReport(
         ? DateTime.ParseExact(time, "yyyyMMdd:HHmmss.fff", CultureInfo.InvariantCulture)
         : null;
 
-    // The statement may have secrets. It begins on a later line.
-    [GeneratedRegex(@"\[Z3005\] query failed: \[\w+\] (?:PGRES_\w+:)?(.*)")]
+    // Z3008 is a duplicate key. The statement may have secrets, and begins on a later line.
+    [GeneratedRegex(@"\[Z300[58]\] query failed[a-z ]*: \[\w+\] (?:PGRES_\w+:)?(.*)")]
     private static partial Regex FailedQuery();
 
-    [GeneratedRegex(@"(please increase \w+.*|\[Z300[1-4]\] .*|Got signal \[signal:\d+\(\w+\))")]
+    [GeneratedRegex(@"(please increase \w+.*|cannot use database .*|\[Z300[1-4]\] .*|Got signal \[signal:\d+\(\w+\))")]
     private static partial Regex Fatal();
 
     private sealed record Measurement(int Schema, PgLsn Position, long Size)

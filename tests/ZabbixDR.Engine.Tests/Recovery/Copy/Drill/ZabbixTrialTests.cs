@@ -36,6 +36,15 @@ public sealed class ZabbixTrialTests
         Assert.DoesNotContain("alter table", report.ZabbixRehearsalFailed().Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void An_upgrade_that_fails_on_a_duplicate_key_has_that_error()
+    {
+        var report = Report(Recorded("duplicate-key"));
+
+        Assert.Contains("unique constraint \"module_pkey\"", report.Result.SqlError, StringComparison.Ordinal);
+        Assert.EndsWith($"patch 06030063: {report.Result.SqlError}", report.Check().Finding, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("f", true, CheckStatus.Fail)]
     [InlineData("t", true, CheckStatus.Warn)]
@@ -57,6 +66,18 @@ public sealed class ZabbixTrialTests
     public void Only_the_installed_server_on_a_schema_of_its_version_counts_for_the_backup(
         string version, string? program, bool counts) =>
         Assert.Equal(counts, Report(Recorded("stores-nothing"), version, program).CountsForBackup);
+
+    [Fact]
+    public void A_database_that_the_installed_server_refuses_counts_for_the_backup()
+    {
+        const string Refusal = "cannot use database \"zabbix\": its \"users\" table is empty";
+        string[] ending = [$"@said zabbix  29876:20270105:163413.644 {Refusal}", "@code zabbix 1"];
+
+        var report = Report([.. Recorded("upgraded").Take(2), .. ending], "6.0.14");
+
+        Assert.Equal($"Zabbix 6.0.14 did not keep running: {Refusal}", report.Check().Finding);
+        Assert.True(report.CountsForBackup);
+    }
 
     [Fact]
     public void A_start_that_was_cut_short_fails_and_does_not_count_for_the_backup()
