@@ -93,7 +93,8 @@ internal sealed partial record ZabbixStartLog(ZabbixStartState State, string Lin
     [GeneratedRegex(@"^\S+ completed ([0-9]{1,3})% of database upgrade")]
     private static partial Regex Progress();
 
-    [GeneratedRegex(@"(?s)^\S+ \[Z3005\] query failed: \[\w+\] (?:PGRES_\w+:)?(.*?)(?:\s+\[[A-Za-z]+ .*)?$")]
+    // Z3008 is a duplicate key.
+    [GeneratedRegex(@"(?s)^\S+ \[Z300[58]\] query failed[a-z ]*: \[\w+\] (?:PGRES_\w+:)?(.*?)(?:\s+\[[A-Za-z]+ .*)?$")]
     private static partial Regex FailedQuery();
 
     [GeneratedRegex(@"^(LINE \d+: |\^$|$)")]

@@ -41,12 +41,14 @@ internal sealed record ArchiveGaps(string Node, IReadOnlyList<string> Missing, I
             .ConfigureAwait(false);
         absent.RemoveAll(entry => usage.Inspector.Packages.ContainsKey(entry.Path));
 
-
-        // A fence leaves the unit's folder of drop-ins behind. systemd does not need an empty one.
+        // A run leaves the unit's folder of drop-ins behind, and with -LeaveZabbixStopped one of its own until the next
+        // start. A rebuild needs neither.
+        const string Own = "zabbixdr-enable.conf";
+        absent.RemoveAll(entry => UnixPath.Name(entry.Path) == Own);
         foreach (var folder in folders.Where(path => path.EndsWith(".service.d", StringComparison.Ordinal)).ToList())
         {
             var names = await NodeFiles.NamesAsync(node, folder, cancellation).ConfigureAwait(false);
-            absent.RemoveAll(entry => entry.Path == folder && names.Count == 0);
+            absent.RemoveAll(entry => entry.Path == folder && names.All(name => name == Own));
         }
 
         var changed = used.SelectMany(one => usage.PartsOf(one.Found)).DistinctBy(entry => entry.Path)

@@ -116,7 +116,7 @@ internal sealed partial class ZabbixTrialReport(
         { State: ZabbixStartState.UpgradeFailed } => (
             CheckStatus.Fail,
             $"{name} stopped its upgrade of schema {_before?.Schema}"
-                + $"{(_log.FailedPatch is { } patch ? $" at patch {patch:D8}" : "")}: {Result.SqlError ?? _log.Line}",
+                + $"{(_log.FailedPatch is { } patch ? $" at patch {patch:D8}" : "")}: {_log.SqlError ?? _log.Line}",
             $"Do not upgrade yet. Remove the cause in production, take a backup, {Again}"),
         { Refused: { } refused } => (CheckStatus.Fail, $"{name} does not start. {refused.Finding}", refused.Remedy),
         { State: ZabbixStartState.SchemaNewer } => (

@@ -41,7 +41,7 @@ public sealed class ZabbixTrialTests
     {
         var report = Report(Recorded("duplicate-key"));
 
-        Assert.Contains("unique constraint \"module_pkey\"", report.Result.SqlError, StringComparison.Ordinal);
+        Assert.Contains("\"module_pkey\" DETAIL:  Key (moduleid)", report.Result.SqlError, StringComparison.Ordinal);
         Assert.EndsWith($"patch 06030063: {report.Result.SqlError}", report.Check().Finding, StringComparison.Ordinal);
     }
 

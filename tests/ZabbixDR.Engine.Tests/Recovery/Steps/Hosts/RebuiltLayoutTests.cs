@@ -93,11 +93,12 @@ public sealed class RebuiltLayoutTests
         await BackUpPigstyAsync(host);
 
         await host.ShellAsync("mkdir etcd.service.d patroni.service.d; echo [Unit] >patroni.service.d/own.conf");
+        await host.ShellAsync("echo [Service] >etcd.service.d/zabbixdr-enable.conf");
         host.Configure($"{PigstySettings}\ninclude_dir: @/etcd.service.d\ninclude_dir: @/patroni.service.d");
 
         var missing = (await host.GapsAsync()).Missing;
         Assert.Contains($"the folder {host.Root}/patroni.service.d", missing);
-        Assert.DoesNotContain($"the folder {host.Root}/etcd.service.d", missing);
+        Assert.DoesNotContain(missing, part => part.Contains("etcd.service.d", StringComparison.Ordinal));
     }
 
     [RootFact]
