@@ -36,6 +36,9 @@ public sealed class SingleServerNewerZabbixTests(LabFixture fixture) : SingleSer
         await RebootAsync();
         await RequireValueAsync("6000000");
         Assert.Equal("", await ShellAsync("systemctl show --value -p DropInPaths zabbix-server"));
+
+        Run("Restore-PgPointInTime -Latest -LeaveZabbixStopped");
+        Assert.Equal("enabled", await ShellAsync("systemctl is-enabled zabbix-server"));
     }
 
     [Fact]

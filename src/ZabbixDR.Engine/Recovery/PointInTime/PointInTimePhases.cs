@@ -191,7 +191,7 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
         AfterStart(),
         .. PlanSteps.InParallel([
             .. recovery.Zabbix.Select(DrPlanStep (zabbix) => Request.LeaveZabbixStopped
-                ? LiftFence.UntilStart(zabbix.Node, zabbix.Unit)
+                ? LiftFence.UntilStart(zabbix.Node, zabbix.Unit) with { UnlessFits = recovery.Target.Node.Name }
                 : UnfenceUnit.Plan(zabbix.Node, zabbix.Unit, PrimaryIsUp)),
             .. Replicas.Select(
                 server => UnfenceUnit.Plan(server.Node, server.Unit, ReplicaCanFollow) with { MayWait = true }),

@@ -117,7 +117,7 @@ public static class UnblockPlan
         if (block.Role == NodeRole.ZabbixServer && found.Find(block.Run) is { Plan.Request: RecoveryRequest own } owner
             && own.KeepsZabbixStopped(owner))
         {
-            return [LiftFence.UntilStart(node, block.Unit)];
+            return [LiftFence.UntilStart(node, block.Unit) with { UnlessFits = state.Primary?.Name }];
         }
 
         // Somebody may have started PostgreSQL by hand. Data that is in use is never cleaned up.

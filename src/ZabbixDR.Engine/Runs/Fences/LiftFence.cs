@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Runs.Fences;
 
@@ -15,6 +16,12 @@ internal sealed record LiftFence : NodeStep, ILiftsFence
     /// <summary>Whether its start also enables a unit that was not enabled before, as on a new host.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool EnablesAlways { get; init; }
+
+    /// <summary>
+    /// The primary, if a server that fits its schema stays enabled. Scripts may count on a reboot to start that one.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? UnlessFits { get; init; }
 
     /// <summary>The step for a Zabbix server that only the user may start.</summary>
     public static LiftFence UntilStart(INode node, string unit, bool enablesAlways = false) => Plan(node, unit) with
@@ -39,8 +46,8 @@ internal sealed record LiftFence : NodeStep, ILiftsFence
     };
 
     public override IEnumerable<(string? Node, string Text)> ToDo() => DisablesUntilStart
-        ? [(Node, "Zabbix stays stopped, also after a reboot. If it is newer than the database, its start upgrades the "
-            + $"schema. To start it, now and at each boot: systemctl enable --now {Unit}")]
+        ? [(Node, "Zabbix stays stopped. If it is newer than the database, a reboot does not start it either, because "
+            + $"its start upgrades the schema. To start it, now and at each boot: systemctl enable --now {Unit}")]
         : [];
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
@@ -50,11 +57,21 @@ internal sealed record LiftFence : NodeStep, ILiftsFence
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        if (DisablesUntilStart)
+        if (DisablesUntilStart && !await FitsAsync(cancellation).ConfigureAwait(false))
         {
             await UnitFence.DisableUntilStartAsync(Changed, Unit, EnablesAlways, cancellation).ConfigureAwait(false);
         }
 
         await UnitFence.LiftAsync(Changed, Unit, cancellation).ConfigureAwait(false);
+    }
+
+    private async Task<bool> FitsAsync(CancellationToken cancellation)
+    {
+        var (fit, _) = await DrException.TryAsync(async () => UnlessFits is not null
+            && await ZabbixVersion.ReadAsync(Deployment.Postgres, Deployment.Nodes.Get(UnlessFits), cancellation)
+                .ConfigureAwait(false) is { } schema
+            ? await SchemaFit.ReadAsync(Seen, Unit, schema, cancellation).ConfigureAwait(false)
+            : null).ConfigureAwait(false);
+        return fit is { Fits: true };
     }
 }

@@ -184,8 +184,8 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     public SwitchParameter SuspendRetention { get; set; }
 
     /// <summary>
-    /// Does not start the Zabbix servers afterwards, and neither does a reboot. Use it for data of another Zabbix
-    /// version: install that version, and start them yourself. That start enables them at boot again.
+    /// Does not start the Zabbix servers afterwards. Use it for data of another Zabbix version: install that version,
+    /// and start them yourself. Until then, a reboot does not start a server of another version than the data.
     /// </summary>
     [Parameter]
     public SwitchParameter LeaveZabbixStopped { get; set; }
