@@ -11,7 +11,7 @@ public abstract class UpgradeRehearsalChain(LabFixture fixture) : RecoveryChain(
     {
         var program = await Releases.UnpackAsync(node, folder: "/root/zabbix-new");
         var drill = $"Invoke-PgBackRestBackup Incr | Invoke-PgRestoreDrill -Immediate -Skip Amcheck -Node {node}";
-        Refuse($"{drill} -ZabbixProgram /opt/none", "DrillPlaceMissing", "it has no /opt/none");
+        Refuse($"{drill} -ZabbixProgram /opt/none", "DrillPlaceMissing", "it has no program /opt/none");
 
         await QueryAsync("CREATE VIEW inventory AS SELECT host, lastaccess FROM hosts");
         Refuse($"{drill} -ZabbixProgram {program} -OutVariable failed", "ZabbixRehearsalFailed", "06010097", "view");

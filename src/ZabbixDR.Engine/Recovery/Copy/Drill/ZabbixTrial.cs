@@ -89,7 +89,7 @@ internal sealed partial record ZabbixTrial(string Program, ZabbixStartup? Produc
                 "Name a zabbix_server for PostgreSQL that any account may run, and install the libraries that it "
                 + $"needs. {OtherNode}")),
             ["missing", ..] => (null, new(
-                $"it has no {Program}",
+                $"it has no program {Program}",
                 "For -ZabbixProgram, unpack the server's package on the drill's node, with dpkg -x or rpm2cpio. For "
                 + "-StartZabbix or the schedule, mask the unit zabbix-server there, and install the version that "
                 + "production has. Do not install a newer version on a node that runs Zabbix.")),

@@ -39,8 +39,8 @@ internal sealed partial class ZabbixTrialReport(
     };
 
     /// <summary>
-    /// Whether a failure means that the backup gives no working Zabbix. That takes the installed program, with the
-    /// version of the recovered schema, and an error of its own: the drill's node may have ended it too.
+    /// Whether a failure means that the backup gives no working Zabbix. Only the installed server shows that, on a
+    /// schema of its own version. It must have logged an error: otherwise the node may have killed it.
     /// </summary>
     public bool CountsForBackup => script.Request.ZabbixProgram is null
         && (output.TextOf("unprepared") != "" || (IsSameVersion && (Error ?? _log.Refused?.Finding) is not null));

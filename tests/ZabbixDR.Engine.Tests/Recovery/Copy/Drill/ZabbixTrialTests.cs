@@ -89,7 +89,7 @@ public sealed class ZabbixTrialTests
     }
 
     [Theory]
-    [InlineData("missing", "it has no zabbix_server")]
+    [InlineData("missing", "it has no program zabbix_server")]
     [InlineData("memory\n1048576", "it has 1 MiB of memory available, and a second Zabbix server needs 512")]
     [InlineData("found\n/z\nsystemd has not given it a network and a root of its own", "it cannot isolate")]
     [InlineData("found\n/z\nUnknown assignment: DynamicUser=yes", "it cannot isolate")]
