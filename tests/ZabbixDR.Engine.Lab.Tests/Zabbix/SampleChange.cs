@@ -2,9 +2,9 @@ using System.Buffers;
 using System.Globalization;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
-using ZabbixDR.Engine.Recovery.Host;
-using ZabbixDR.Engine.Recovery.Host.Change;
-using ZabbixDR.Engine.Recovery.Host.Values;
+using ZabbixDR.Engine.Recovery.ZabbixUndo;
+using ZabbixDR.Engine.Recovery.ZabbixUndo.Change;
+using ZabbixDR.Engine.Recovery.ZabbixUndo.Values;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Lab.Tests.Zabbix;

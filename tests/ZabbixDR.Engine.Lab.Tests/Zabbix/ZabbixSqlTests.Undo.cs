@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Recovery.Host.Values;
+using ZabbixDR.Engine.Recovery.ZabbixUndo.Values;
 
 namespace ZabbixDR.Engine.Lab.Tests.Zabbix;
 

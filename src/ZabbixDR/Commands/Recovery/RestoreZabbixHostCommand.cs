@@ -1,5 +1,5 @@
 using System.Management.Automation;
-using ZabbixDR.Engine.Recovery.Host;
+using ZabbixDR.Engine.Recovery.ZabbixUndo;
 using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;

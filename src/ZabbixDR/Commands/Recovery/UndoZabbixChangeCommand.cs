@@ -1,6 +1,6 @@
 using System.Management.Automation;
-using ZabbixDR.Engine.Recovery.Host;
-using ZabbixDR.Engine.Recovery.Host.Change;
+using ZabbixDR.Engine.Recovery.ZabbixUndo;
+using ZabbixDR.Engine.Recovery.ZabbixUndo.Change;
 using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;

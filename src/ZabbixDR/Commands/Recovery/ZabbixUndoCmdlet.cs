@@ -4,7 +4,7 @@ using ZabbixDR.Completers;
 using ZabbixDR.Engine;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy;
-using ZabbixDR.Engine.Recovery.Host;
+using ZabbixDR.Engine.Recovery.ZabbixUndo;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
 

@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Recovery.Host.Values;
 using ZabbixDR.Engine.Recovery.Targets.Transactions;
+using ZabbixDR.Engine.Recovery.ZabbixUndo.Values;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Targets.Transactions;
 

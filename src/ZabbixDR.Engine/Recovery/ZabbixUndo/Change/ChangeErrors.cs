@@ -1,0 +1,64 @@
+using System.Runtime.CompilerServices;
+
+namespace ZabbixDR.Engine.Recovery.ZabbixUndo.Change;
+
+/// <summary>Why a change of Zabbix's configuration is not undone.</summary>
+internal static class ChangeErrors
+{
+    private const int MostNames = 20;
+
+    /// <summary>The warning for one of several transactions: those of a user include the logins.</summary>
+    public static string LeftOut(ZabbixChange change) => $"Transaction {change.Xid} is left out: {WhyLeftOut(change)}.";
+
+    /// <error>A field that was set by the change has been changed again since.</error>
+    public static DrException ChangeConflicts(uint transaction, IEnumerable<string> conflicts) => Of(
+        transaction,
+        $"these have been changed again since: {NameList.Of(conflicts, MostNames)}",
+        "Undo the later change first, or overwrite it with -Force.");
+
+    /// <error>A later change uses what the change added, or has taken a name that would come back.</error>
+    public static DrException ChangeBlocked(uint transaction, IEnumerable<string> obstacles) => Of(
+        transaction,
+        NameList.Of(obstacles, MostNames),
+        "Rename or delete the newer object in the frontend, or undo its change first.");
+
+    // Release 1.2.0 has this id for it, and scripts may test it.
+    public static DrException OfOtherVersion(uint transaction, Version old, Version current) => Of(
+        transaction,
+        $"it is from Zabbix {old}, and its rows do not fit the tables of Zabbix {current}",
+        "Create the objects again in the frontend. Restore-PgTable with -NewName shows the old rows.",
+        id: "CommandFailed");
+
+    /// <error>The change only created objects.</error>
+    public static DrException ChangeOnlyCreates(uint transaction, string what) =>
+        Of(transaction, what, "Leave it out. If the new objects are the mistake, delete them in Zabbix's frontend.");
+
+    /// <error>The transaction changed nothing in Zabbix's configuration.</error>
+    public static DrException ChangeWithoutConfiguration(ZabbixChange change) => Of(
+        change.Xid,
+        WhyLeftOut(change),
+        "Choose another: Find-PgRecoveryTarget -After 2h -All -User *. For a dropped or truncated table, or for the "
+            + "rows of another table, use Restore-PgTable.");
+
+    /// <error>A transaction has deleted rows that the undo did not find in the copy.</error>
+    public static DrException DeletedRowsNotRestored(IEnumerable<(uint Xid, long Deleted, long Found)> transactions) =>
+        DrException.Of(
+            DrErrorKind.NotFound,
+            null,
+            "Restoring the deleted rows",
+            NameList.Of(
+                transactions.Select(one => $"transaction {one.Xid} deleted {one.Deleted} rows, but only "
+                    + $"{one.Found} were found in the tables of history and trends"),
+                most: 5),
+            "For history and trends, repeat the command with -ValuesOnly, and name the items with -ItemId. For the "
+                + "rows of another table, pipe the transaction into Restore-PgTable with -Exclusive and -NewName.");
+
+    private static string WhyLeftOut(ZabbixChange change) => change.DeletedRows > 0
+        ? $"it changed no configuration, and this undo does not restore the {change.DeletedRows} rows that it deleted"
+        : "it changed nothing in Zabbix's configuration";
+
+    private static DrException Of(uint transaction, string finding, string remedy, [CallerMemberName] string id = "") =>
+        DrException.Of(
+            DrErrorKind.Precondition, null, $"Undoing transaction {transaction}", finding,
+            $"{remedy} Nothing was changed.", id: id);
+}
