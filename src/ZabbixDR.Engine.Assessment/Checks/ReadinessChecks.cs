@@ -1,5 +1,18 @@
 using ZabbixDR.Engine.Checks.Readiness;
-using ZabbixDR.Engine.Checks.Readiness.SingleServer;
+using ZabbixDR.Engine.Checks.Readiness.Archiver;
+using ZabbixDR.Engine.Checks.Readiness.Backups;
+using ZabbixDR.Engine.Checks.Readiness.Cluster;
+using ZabbixDR.Engine.Checks.Readiness.Configuration;
+using ZabbixDR.Engine.Checks.Readiness.Etcd;
+using ZabbixDR.Engine.Checks.Readiness.Nodes;
+using ZabbixDR.Engine.Checks.Readiness.Patroni;
+using ZabbixDR.Engine.Checks.Readiness.Recovery;
+using ZabbixDR.Engine.Checks.Readiness.Repository;
+using ZabbixDR.Engine.Checks.Readiness.Schedules;
+using ZabbixDR.Engine.Checks.Readiness.Server;
+using ZabbixDR.Engine.Checks.Readiness.Services;
+using ZabbixDR.Engine.Checks.Readiness.Stanza;
+using ZabbixDR.Engine.Checks.Readiness.Zabbix;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks;

@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Backups;
 using ZabbixDR.Engine.Observation.Diagnosis;
 
 namespace ZabbixDR.Engine.Status;

@@ -1,6 +1,6 @@
 using Authpb;
 using Google.Protobuf;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Etcd;
 using ZabbixDR.Engine.Etcd;
 
 namespace ZabbixDR.Engine.Tests.Etcd;

@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Cluster;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 

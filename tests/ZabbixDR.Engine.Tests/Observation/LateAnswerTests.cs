@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Nodes;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Local;

@@ -1,5 +1,8 @@
 using System.Text.Json;
 using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Backups;
+using ZabbixDR.Engine.Checks.Readiness.Cluster;
+using ZabbixDR.Engine.Checks.Readiness.Etcd;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Status;

@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Backups.Keeping;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Schedules;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Schedules;

@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Zabbix;
 using ZabbixDR.Engine.Status;
 using ZabbixDR.Engine.Tests.Checks.Readiness;
 using ZabbixDR.Engine.Tests.Observation;

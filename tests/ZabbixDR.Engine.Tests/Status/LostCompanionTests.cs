@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Configuration;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Status;

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Backups.Archiving;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Archiver;
+using ZabbixDR.Engine.Checks.Readiness.Repository;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Status;

@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Cluster;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Config;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Backups;
 using ZabbixDR.Engine.PgBackRest.Keeping;
 using static ZabbixDR.Engine.Tests.Backups.Keeping.ModelRepository;
 

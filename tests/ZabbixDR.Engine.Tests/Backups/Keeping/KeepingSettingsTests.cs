@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Backups.Keeping;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Backups;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.Recovery.Targets;

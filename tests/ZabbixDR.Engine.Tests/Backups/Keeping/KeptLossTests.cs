@@ -1,6 +1,6 @@
 using System.IO.Compression;
 using ZabbixDR.Engine.Backups.Keeping;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Backups;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.PgBackRest;

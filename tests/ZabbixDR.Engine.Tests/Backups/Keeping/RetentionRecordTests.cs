@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Backups.Keeping;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Backups;
 using ZabbixDR.Engine.PgBackRest.Keeping;
 using static ZabbixDR.Engine.Tests.Backups.Keeping.ExpiryCaseTests;
 using static ZabbixDR.Engine.Tests.Backups.Keeping.ModelRepository;

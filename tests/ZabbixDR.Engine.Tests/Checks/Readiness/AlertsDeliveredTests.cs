@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Zabbix;
 using ZabbixDR.Engine.Configuration.Compare;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Status;

@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Archiver;
 
 namespace ZabbixDR.Engine.Tests.Checks.Readiness;
 

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Backups;
 using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Tests.Checks.Readiness;

@@ -1,4 +1,6 @@
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Backups;
+using ZabbixDR.Engine.Checks.Readiness.Cluster;
+using ZabbixDR.Engine.Checks.Readiness.Etcd;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Tests.Observation;
 using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;

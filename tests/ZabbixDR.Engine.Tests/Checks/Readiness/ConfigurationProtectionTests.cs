@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Configuration;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Tests.Observation;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Zabbix;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Status;
 using ZabbixDR.Engine.Tests.Observation;

@@ -1,5 +1,5 @@
 using System.Text;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Zabbix;
 using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Tests.Checks.Readiness;

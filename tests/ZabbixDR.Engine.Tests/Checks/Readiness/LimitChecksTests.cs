@@ -1,4 +1,6 @@
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Archiver;
+using ZabbixDR.Engine.Checks.Readiness.Cluster;
+using ZabbixDR.Engine.Checks.Readiness.Etcd;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Tests.Observation;
 using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;

@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Nodes;
 using ZabbixDR.Engine.Tests.Nodes;
 
 namespace ZabbixDR.Engine.Tests.Checks.Readiness;

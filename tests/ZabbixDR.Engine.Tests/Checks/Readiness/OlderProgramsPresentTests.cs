@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Recovery;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Topology;
 

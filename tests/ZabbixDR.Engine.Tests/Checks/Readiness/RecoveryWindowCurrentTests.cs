@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Recovery;
 using ZabbixDR.Engine.Tests.Evidence;
 
 namespace ZabbixDR.Engine.Tests.Checks.Readiness;

@@ -1,4 +1,5 @@
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Recovery;
+using ZabbixDR.Engine.Checks.Readiness.Schedules;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Schedules;

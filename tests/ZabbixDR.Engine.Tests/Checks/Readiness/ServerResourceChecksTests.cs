@@ -1,5 +1,7 @@
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Archiver;
+using ZabbixDR.Engine.Checks.Readiness.Cluster;
+using ZabbixDR.Engine.Checks.Readiness.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Tests.Observation;

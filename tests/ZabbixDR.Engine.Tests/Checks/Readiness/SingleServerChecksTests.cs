@@ -1,6 +1,10 @@
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Checks.Readiness;
-using ZabbixDR.Engine.Checks.Readiness.SingleServer;
+using ZabbixDR.Engine.Checks.Readiness.Configuration;
+using ZabbixDR.Engine.Checks.Readiness.Recovery;
+using ZabbixDR.Engine.Checks.Readiness.Repository;
+using ZabbixDR.Engine.Checks.Readiness.Server;
+using ZabbixDR.Engine.Checks.Readiness.Services;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.SingleServer;
 using ZabbixDR.Engine.Observation.Storage;

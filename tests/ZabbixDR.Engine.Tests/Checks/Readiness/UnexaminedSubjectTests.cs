@@ -1,5 +1,7 @@
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Archiver;
+using ZabbixDR.Engine.Checks.Readiness.Recovery;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Tests.Observation;

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Backups;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.Status;

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Etcd;
+using ZabbixDR.Engine.Checks.Readiness.Patroni;
 using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Tests.Checks.Readiness;

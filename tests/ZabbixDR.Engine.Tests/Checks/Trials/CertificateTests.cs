@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Services;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Tests.Observation;
 

@@ -1,4 +1,5 @@
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Cluster;
+using ZabbixDR.Engine.Checks.Readiness.Zabbix;
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Config;

@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Services;
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Tests.Observation;

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Configuration;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Compare;
 using ZabbixDR.Engine.Configuration.Others;

@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Recovery;
 using ZabbixDR.Engine.Recovery.Targets;
 using static ZabbixDR.Engine.Tests.Recovery.Targets.ArchivedCluster;
 

@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Recovery;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Targets;
 

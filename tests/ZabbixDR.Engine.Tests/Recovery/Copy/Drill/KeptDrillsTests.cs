@@ -1,5 +1,5 @@
 using System.Text.Json;
-using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Readiness.Recovery;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Copy.Drill;

@@ -1,0 +1,80 @@
+using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Backups.Archiving;
+using ZabbixDR.Engine.Nodes;
+
+namespace ZabbixDR.Engine.Checks.Readiness.Repository;
+
+/// <summary>
+/// A repository gets its WAL while another one fails. PostgreSQL repeats the oldest segment until all have it, and only
+/// pgBackRest's asynchronous process goes on to the next ones.
+/// </summary>
+internal sealed class AsynchronousArchiving : NodeCheck<ArchivePush>
+{
+    private const string Expected = "archive-async=y";
+
+    // Its asynchronous process exits at the first error (cmdArchivePushAsync in push.c).
+    private static readonly Version s_firstThatStops = new(2, 59);
+
+    public override string Id => "repository.archive-async";
+
+    public override string Title => "A repository that fails does not stop archiving to the others";
+
+    public override string Tries =>
+        "Reads archive-async, archive_command and the version of pgBackRest on each server.";
+
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology)
+        ?? (topology.PgBackRest!.OtherRepositories.Count == 0 ? "there is only one repository" : null);
+
+    public override DrCheck Evaluate(DrTopologyNode node, ArchivePush facts, CheckThresholds limits)
+    {
+        if (!facts.IsAsynchronous)
+        {
+            return Verdict.Warn(
+                node.Name,
+                Expected,
+                "archive-async=n",
+                "while one repository is failing, the others get no WAL either",
+                "Set pgbackrest.archiveAsync to true, and run Install-PgBackRestConfiguration -Merge.");
+        }
+
+        return facts.HasTimeLimit ? EvaluateVersion(node.Name, facts.Version) : Verdict.Warn(
+            node.Name,
+            "an archive_command with a time limit for each repository",
+            facts.Command ?? "none",
+            "while one repository hangs, the others get no WAL either",
+            "Run Enable-PgWalArchiving.");
+    }
+
+    protected override async Task<ArchivePush> ReadAsync(
+        CheckContext context, INode node, CancellationToken cancellation)
+    {
+        var own = await PgBackRestOnNode.ReadAsync(context.Deployment, node, cancellation).ConfigureAwait(false);
+        var stanza = context.Deployment.PgBackRest.Stanza;
+        var setting = own.Text.InEffect(stanza, "archive-push", "archive-async");
+        var archiver = await context.Deployment.Postgres.GetArchiverAsync(node, cancellation).ConfigureAwait(false);
+        var numbers = context.Deployment.Topology.PgBackRest!.Repositories.Select(one => one.Number);
+        var target = new ArchivingTarget(stanza, null) { Repositories = [.. numbers] };
+        var version = await node.RunAsync(new ObservingCommand("pgbackrest", "version"), cancellation)
+            .ConfigureAwait(false);
+        var command = archiver.ArchiveCommand;
+        return new ArchivePush(setting == "y", command, target.IsWantedPush(command), version.Output.Trim());
+    }
+
+    /// <summary>Evaluates the output of <c>pgbackrest version</c>.</summary>
+    internal static DrCheck EvaluateVersion(string node, string said)
+    {
+        var number = string.Concat(said.Split(' ')[^1].TakeWhile(sign => sign is '.' or (>= '0' and <= '9')));
+        return Version.TryParse(number, out var version) && version < s_firstThatStops
+            ? Verdict.Pass(node, Expected, Expected)
+            : Verdict.Warn(
+                node,
+                $"pgBackRest before {s_firstThatStops}",
+                said,
+                $"{said} stops at the first segment that a repository refuses, so the others get no later WAL",
+                "Remove the failing repository from the topology, and run Install-PgBackRestConfiguration.");
+    }
+
+    protected override IReadOnlyList<INode> Nodes(CheckContext context) => context.Servers;
+}
+
+internal sealed record ArchivePush(bool IsAsynchronous, string? Command, bool HasTimeLimit, string Version);
