@@ -5,7 +5,7 @@ namespace ZabbixDR.Engine.Backups;
 
 /// <summary>
 /// Protects the intact sets. While the database is damaged, retention replaces sound sets with damaged ones,
-/// until no sound one is left for a recovery.
+/// until no sound one is left for a recovery. The scheduled jobs have the same rules in backup-jobs.sh.
 /// </summary>
 internal static class KeepSoundSets
 {
@@ -31,12 +31,14 @@ internal static class KeepSoundSets
     {
         foreach (var repository in sets.GroupBy(set => set.Repository))
         {
-            // After a PostgreSQL upgrade, the sets of the old version may expire.
-            var newest = repository.Max(set => set.DatabaseId);
-            var all = repository.Where(set => set.DatabaseId == newest).OrderBy(set => set.StoppedAt).ToList();
+            var all = repository.OrderBy(set => set.StoppedAt).ToList();
             var staying = all.Where(set => !going.Contains((set.Repository, set.Label))).ToList();
-            var takesSound = all.Except(staying).Any(IsSound);
-            if (takesSound && !staying.Any(IsSound))
+            var leavingSound = all.Except(staying).Where(IsSound).ToList();
+
+            // After a PostgreSQL upgrade, the last set of the old version may expire.
+            var newest = all.Max(set => set.DatabaseId);
+            if (leavingSound.Exists(set => set.DatabaseId == newest)
+                && !staying.Exists(set => set.DatabaseId == newest && IsSound(set)))
             {
                 return $"no intact set would be left in repository {repository.Key}";
             }
@@ -47,7 +49,7 @@ internal static class KeepSoundSets
             }
 
             // pgBackRest refuses this itself from 2.60 on (checksum-page-error).
-            if (!isNamed && takesSound && !IsSound(staying[0]))
+            if (!isNamed && leavingSound.Count > 0 && staying is [{ IsDamaged: true }, ..])
             {
                 var (oldest, damage) = (staying[0].Label, SetDamage.Describe(staying[0]));
                 return $"the oldest set that would be left in repository {repository.Key}, {oldest}, {damage}";

@@ -41,7 +41,8 @@ mounted() {
 }
 
 # Takes a backup, reads the sets, and expires the old ones. The retention counts a damaged set like any other, and
-# could delete the last valid one before it. So nothing expires while a damaged set would become the oldest one.
+# could delete the last valid one before it. So no valid set expires while a damaged one would be left as the
+# oldest. KeepSoundSets has the same rules.
 back_up() {
     # A standby that has lost a file re-creates it with empty pages, which no backup would notice.
     source=
@@ -77,7 +78,7 @@ back_up() {
     stop=$(printf '%s\n' "$info" | grep -oE '"stop":[0-9]+' | tail -n 1)
     case ${8:+$label} in *F) record_set "$8" "$label" "${stop#*:} - -" ;; esac
     case $order in
-    'false ' | 'true false ') ;;
+    'false ') ;;
     *) oldest_kept_is_valid "$4" "$info" || {
         echo "Nothing was expired: a damaged backup must not become the oldest one." && return
     } ;;
@@ -121,9 +122,12 @@ oldest_kept_is_valid() {
         printf '%s\n' "$report"
         return 1
     fi
-    expired=$(printf '%s\n' "$report" | sed -n 's/.* remove expired backup \(.*\)/"\1"/p')
-    [ -n "$expired" ] && printf '%s\n' "$2" | grep -oE '"error":(true|false|null)|"label":"[^"]*"' |
-        sed -n '/^"error"/{N;s/\n/ /p;}' | grep -vF -e "$expired" | head -n 1 | grep -qv '^"error":true'
+    expired=$(printf '%s\n' "$report" | sed -n 's/.* remove expired backup \(.*\)/"\1"/p' | tr '\n' ' ')
+    printf '%s\n' "$2" | grep -oE '"error":(true|false|null)|"label":"[^"]*"' | sed -n '/^"error"/{N;s/\n/:/p;}' |
+        awk -F : -v expired="$expired" '
+        index(expired, $4) { takes_valid += $2 != "true"; next }
+        oldest == "" { oldest = $2 }
+        END { exit (takes_valid && oldest == "true") }'
 }
 
 # Takes an option and a command of pgBackRest. Prints the value from the section that the command prefers.

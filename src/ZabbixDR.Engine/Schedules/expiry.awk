@@ -47,7 +47,7 @@ function end_of(mark,    part, month, day) {
     split(mark, part, /[-T:Z]/)
     month = part[1] * 12 + part[2] - 1
     day = part[3] - 1
-    if (day < 0 || day >= days_in(month)) return -1
+    if (month < 12 || day < 0 || day >= days_in(month)) return -1
     while (--month >= 1970 * 12) day += days_in(month)
     return day * 86400 + part[4] * 3600 + part[5] * 60 + part[6]
 }

@@ -4,6 +4,12 @@
 
 # Takes the rules, the time, the output of a dry run of expire, and the output of info.
 plan_expiry() {
+    # info does not list such a set, so its mark is unknown, and the count of full backups would cost another its WAL.
+    case $3 in *'added to backup.info'*)
+        echo "ERROR: backup.info lacks a set that is in the repository. Nothing was expired. The next backup adds it."
+        return 1
+        ;;
+    esac
     due=$(printf '%s\n' "$3" | sed -n 's/.* remove expired backup \([0-9FDI_-]*\)$/\1/p' | tr '\n' ' ')
     repository=${1#repo=}
     has_archive=$(printf '%s\n' "$3" | grep -c "command begin.* --repo${repository%%,*}-retention-archive=")

@@ -90,6 +90,7 @@ public sealed class JobProgramTests : IDisposable
         string sets, int code, bool isExpired)
     {
         SetSets(sets.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+        File.WriteAllText(InFolder("dry-run"), "");
 
         Assert.Equal(code, await RunAsync());
         Assert.Equal(isExpired, Calls.Contains("expire", StringComparison.Ordinal));
@@ -97,7 +98,7 @@ public sealed class JobProgramTests : IDisposable
     }
 
     [Theory]
-    [InlineData(0, false)]
+    [InlineData(0, true)]
     [InlineData(1, false)]
     [InlineData(3, true)]
     public async Task The_sets_before_one_with_page_errors_expire_only_together_with_it(int due, bool isExpired)
@@ -207,16 +208,6 @@ public sealed class JobProgramTests : IDisposable
 
         Assert.Equal(0, await RunAsync(settings: $"configFile: {configuration}"));
         Assert.DoesNotContain("expire", Calls, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task The_setting_of_another_stanza_does_not_turn_expiry_off()
-    {
-        var configuration = InFolder("pgbackrest.conf");
-        File.WriteAllText(configuration, "[other]\nexpire-auto=n\n");
-
-        Assert.Equal(0, await RunAsync(settings: $"configFile: {configuration}"));
-        Assert.Contains("expire", Calls, StringComparison.Ordinal);
     }
 
     [Fact]

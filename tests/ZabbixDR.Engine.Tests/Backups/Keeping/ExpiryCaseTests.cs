@@ -36,6 +36,7 @@ public sealed partial class ExpiryCaseTests : IDisposable
     [InlineData("2027-02-29")]
     [InlineData("2027-13-01")]
     [InlineData("2027-01-00")]
+    [InlineData("0000-01-01")]
     [InlineData("2020-01-01T24:00:00Z")]
     [InlineData("2020-01-01T00:00:00+01:00")]
     public void Nothing_expires_while_any_mark_cannot_be_read(string mark) => Assert.Equal(
@@ -60,6 +61,86 @@ public sealed partial class ExpiryCaseTests : IDisposable
             WithKeep(full: 1) with { RetentionWeekly = weekly, RetentionMonthly = monthly, RetentionYearly = yearly };
 
         Assert.Equal($"{steps}, WAL 1", StepsOf(Make(settings, sets)));
+    }
+
+    // Two full backups stay, and as many of them and the differential backups as the second value says.
+    [Theory]
+    [InlineData("F2027-01-01 F2027-01-08 F2027-01-15!", 9, false)]
+    [InlineData("F2027-01-01 F2027-01-08 F2027-01-15?", 9, false)]
+    [InlineData("F2027-01-01! F2027-01-08! F2027-01-15!", 9, false)]
+    [InlineData("F2027-01-01 F2027-01-08! F2027-01-15", 9, false)]
+    [InlineData("F2027-01-01 F2027-01-08? F2027-01-15", 9, false)]
+    [InlineData("F2026-01-01=forever F2027-01-01 F2027-01-08! F2027-01-15", 9, false)]
+    [InlineData("F2027-01-01! D2027-01-02 F2027-01-08 D2027-01-09", 2, false)]
+    [InlineData("F2027-01-01! F2027-01-08 F2027-01-15", 9, true)]
+    [InlineData("F2027-01-01! F2027-01-08! F2027-01-15", 9, true)]
+    [InlineData("F2027-01-01! F2027-01-08! D2027-01-09 D2027-01-10! F2027-01-15", 9, true)]
+    [InlineData("F2026-12-25 F2027-01-01! F2027-01-08 F2027-01-15", 9, true)]
+    [InlineData("F2027-01-01 F2027-01-08 D2027-01-09! F2027-01-15", 9, true)]
+    [InlineData("F2027-01-08 D2027-01-09! F2027-01-15", 9, true)]
+    public void Nothing_expires_if_the_newest_set_is_damaged_or_a_damaged_one_would_replace_an_intact_one(
+        string sets, int diff, bool isExpired) => Assert.All(
+        new[] { WithKeep(), WithKeep() with { RetentionKeep = null } },
+        settings => Assert.Equal(
+            isExpired, StepsOf(Make(settings with { RetentionDiff = diff }, sets)) != ExpirySteps.Refused));
+
+    [Theory]
+    [InlineData("F2027-01-01 F2027-01-08 F2027-01-15", "remove 0, WAL 2")]
+    [InlineData("F2027-01-01 F2027-01-08! F2027-01-15", ExpirySteps.Refused)]
+    public void The_sets_from_before_a_major_upgrade_follow_the_same_rules(string sets, string steps)
+    {
+        var repository = Make(WithKeep(), sets);
+        (repository.Sets[2].DatabaseId, repository.Sets[2].Timeline) = (2, 1);
+
+        Assert.Equal(steps, StepsOf(repository));
+    }
+
+    // Without keep, one command of pgBackRest does it all, and that knows every set.
+    [Theory]
+    [InlineData(true, ExpirySteps.Refused)]
+    [InlineData(null, "expire")]
+    public void No_set_is_removed_by_its_label_while_backup_info_lacks_one(bool? keep, string steps)
+    {
+        var repository = Make(WithKeep() with { RetentionKeep = keep }, "F2027-01-01 F2027-01-08 F2027-01-15");
+        repository.Unlisted = repository.Sets[1];
+
+        Assert.Equal(steps, StepsOf(repository));
+    }
+
+    [Fact]
+    public void Nothing_expires_without_keep_while_the_repository_has_recorded_it()
+    {
+        var repository = Make(WithKeep(), "F2027-01-01=forever F2027-01-08 F2027-01-15");
+        repository.Settings = WithKeep() with { RetentionKeep = null };
+
+        Assert.Equal(ExpirySteps.Refused, StepsOf(repository));
+    }
+
+    // This difference is intended. Whoever turns keeping off agrees that pgBackRest's own expiry deletes these sets.
+    [Fact]
+    public void After_keeping_was_turned_off_only_the_module_still_spares_a_marked_set()
+    {
+        var repository = Make(WithKeep() with { RetentionKeep = null }, "F2027-01-01=forever F2027-01-08 F2027-01-15");
+
+        Assert.Equal(
+            ["annotate", "expire --repo1-retention-archive"],
+            _steps.OfModule(repository).Select(step => step.Split([" --set", "="], StringSplitOptions.None)[0]));
+        Assert.Equal(["expire"], _steps.OfJob(repository, repository.Info));
+    }
+
+    [Theory]
+    [InlineData("[global]\nexpire-auto=n", false)]
+    [InlineData("[global:backup]\n  expire-auto = n\r\n", false)]
+    [InlineData("[zabbix]\nexpire-auto=n\n[global:backup]\nexpire-auto=y", false)]
+    [InlineData("[zabbix:backup]\nexpire-auto=y\n[zabbix]\nexpire-auto=n", true)]
+    [InlineData("[other]\nexpire-auto=n", true)]
+    [InlineData("[global]\n#expire-auto=n", true)]
+    public void Nothing_expires_where_pgbackrest_conf_turns_it_off(string configuration, bool isExpired)
+    {
+        var repository = Make(WithKeep(), "F2027-01-01 F2027-01-08 F2027-01-15");
+        repository.Configuration = configuration;
+
+        Assert.Equal(isExpired ? "remove 0, WAL 2" : ExpirySteps.Refused, StepsOf(repository));
     }
 
     [Fact]
@@ -105,6 +186,7 @@ public sealed partial class ExpiryCaseTests : IDisposable
     [Theory]
     [InlineData("zabbixdr-keep-reason", "\",\"zabbixdr-keep\":\"forever\" }]} \\")]
     [InlineData("label", "20270115-000000F")]
+    [InlineData("error", "true")]
     [InlineData("backup", "$(exit 1) 'ü' [{")]
     public void The_text_of_other_annotations_has_no_effect(string key, string value)
     {

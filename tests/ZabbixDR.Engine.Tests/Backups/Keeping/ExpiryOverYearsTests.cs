@@ -39,7 +39,7 @@ public sealed class ExpiryOverYearsTests : IDisposable
         {
             repository.Now = now;
             _taken.Add(repository.Take("FFDDI"[random.Next(5)]));
-            _taken[^1].HasPageErrors = random.Next(15) == 0;
+            _taken[^1].HasPageErrors = random.Next(15) == 0 && _taken.Count > 1;
             ChangeMarks(repository, random);
             var kept = Kept(repository.Settings, now);
             var (due, before) = (repository.Due, repository.Sets.ToList());
@@ -51,7 +51,7 @@ public sealed class ExpiryOverYearsTests : IDisposable
             }
 
             var steps = _steps.Of(repository);
-            var isInterrupted = _taken.Count > 1 && random.Next(6) == 0;
+            var isInterrupted = (_taken.Count > 1 && random.Next(6) == 0) || IsHeldBackByDamage(repository);
 
             Apply(repository, isInterrupted ? steps[..random.Next(steps.Length)] : steps);
 
@@ -88,10 +88,10 @@ public sealed class ExpiryOverYearsTests : IDisposable
 
         var steps = _steps.Of(repository);
 
-        var isRefused = steps is [ExpirySteps.Refused];
-        _refusals += isRefused ? 1 : 0;
         var finding = BackupExpiry.OfSets(repository.Settings, repository.Read())?.Finding ?? "";
-        Assert.Equal(isRefused, finding.Contains("has recorded", StringComparison.Ordinal));
+        var isOutdated = finding.Contains("has recorded", StringComparison.Ordinal);
+        _refusals += isOutdated ? 1 : 0;
+        Assert.Equal(isOutdated || IsHeldBackByDamage(repository), steps is [ExpirySteps.Refused]);
         Apply(repository, steps);
         repository.Settings = installed;
 
@@ -109,6 +109,10 @@ public sealed class ExpiryOverYearsTests : IDisposable
         Assert.Null(BackupExpiry.OfSets(repository.Settings, sets));
         Assert.Equal([RetentionRecord.Of(repository.Settings)!], RetentionRecord.In(sets, 1));
     }
+
+    private static bool IsHeldBackByDamage(ModelRepository repository) => repository.Sets[^1].HasPageErrors
+        || (repository.Sets.Except(repository.Due).First().HasPageErrors
+            && repository.Due.Exists(set => !set.HasPageErrors));
 
     // Now and then, no backup succeeds for months.
     private static int Pause(Random random) => random.Next(3600, (random.Next(40) == 0 ? 120 : 14) * 86400);

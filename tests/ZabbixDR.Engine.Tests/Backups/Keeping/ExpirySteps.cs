@@ -1,49 +1,137 @@
+using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Backups.Keeping;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Config;
+using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Keeping;
 using ZabbixDR.Engine.Schedules;
+using ZabbixDR.Engine.Tests.Topology;
 
 namespace ZabbixDR.Engine.Tests.Backups.Keeping;
 
-/// <summary>Plans an expiry in the module and in the scheduled job, and requires that they agree.</summary>
+/// <summary>
+/// Plans the expiry that follows a backup, in the module and in the scheduled job, and requires that they agree.
+/// </summary>
 internal sealed class ExpirySteps : IDisposable
 {
     public const string Refused = "nothing expires";
 
+    private const string Stanza = "zabbix";
+
     private readonly StandInPrograms _programs = new();
     private readonly string _script;
 
+    // The backup has succeeded, and the expiry prints its steps instead of running them.
     public ExpirySteps() => _script = _programs.Add(
-        "plan", $"{KeepingJobs.Functions}\nplan_expiry \"$1\" \"$2\" \"$(cat \"$3\")\" \"$(cat \"$4\")\"");
+        "plan",
+        $$"""
+        cd {{_programs.Folder}}
+        configuration=pgbackrest.conf stanza={{Stanza}} missing_key={{SetDamage.Key}}
+        {{NodeScript.Read("backup-jobs.sh")}}
+        {{KeepingJobs.Functions}}
+        has_all_files() { true; }
+        back_up true 'cat info' "$1" 'cat report' '' '' ''
+        """);
 
     public void Dispose() => _programs.Dispose();
 
     /// <summary>The steps as the job words them, or <see cref="Refused"/>.</summary>
     public string[] Of(ModelRepository repository)
     {
-        var plan = repository.Plan();
-        var wal = $" --repo1-retention-archive={plan.WalOfFulls} --repo1-retention-archive-type=full";
-        var isOutdated = RetentionRecord.Exceeding(repository.Settings, plan.Sets) is not null;
-        string[] steps = plan.Unreadable is not null || isOutdated ? [Refused] :
-        [
-            .. plan.ToRecord(repository.Settings) is var (holder, record)
-                ? new[] { $"annotate --set={holder.Label} --annotation=zabbixdr-retention={record.Text}" }
-                : [],
-            .. plan.ToAnnotate.Select(set => $"annotate --set={set.Label} --annotation=zabbixdr-past-retention=y"),
-            .. plan.ToRemove.Select(set => $"expire --set={set.Label}"),
-            $"expire{(plan.WalOfFulls is null ? "" : wal)}",
-        ];
+        var steps = OfModule(repository);
         Assert.Equal(steps, OfJob(repository, repository.Info));
         return steps;
     }
 
+    public string[] OfModule(ModelRepository repository)
+    {
+        var sets = repository.Read();
+        var expiries = PrepareAsync(repository, sets).GetAwaiter().GetResult();
+        if (expiries is not [var expiry] || KeepSoundSets.Why(sets, expiries) is not null
+            || !PgBackRestFile.Parse(repository.Configuration, Stanza).ExpiresAfterBackup)
+        {
+            return [Refused];
+        }
+
+        var fulls = expiry.Plan?.WalOfFulls;
+        return
+        [
+            .. expiry.Copy is var (holder, record)
+                ? new[] { $"annotate --set={holder.Label} --annotation=zabbixdr-retention={record.Text}" }
+                : [],
+            .. (expiry.Plan?.ToAnnotate ?? [])
+                .Select(set => $"annotate --set={set.Label} --annotation=zabbixdr-past-retention=y"),
+            .. (expiry.Plan?.ToRemove ?? []).Select(set => $"expire --set={set.Label}"),
+            fulls is null ? "expire" : $"expire --repo1-retention-archive={fulls} --repo1-retention-archive-type=full",
+        ];
+    }
+
     public string[] OfJob(ModelRepository repository, string info)
     {
-        var (reportFile, infoFile) = (Path.Combine(_programs.Folder, "report"), Path.Combine(_programs.Folder, "info"));
-        File.WriteAllText(reportFile, repository.DryRun);
-        File.WriteAllText(infoFile, info);
-        var (rules, now) = (KeepingJobs.RulesOf(repository.Settings), $"{repository.Now.ToUnixTimeSeconds()}");
-        var (code, output, error) = _programs.Run(["env", "LC_ALL=C", "sh", _script, rules, now, reportFile, infoFile]);
+        Write("report", repository.DryRun);
+        Write("info", info);
+        Write("pgbackrest.conf", repository.Configuration);
+        var (rules, now) = (KeepingJobs.RulesOf(repository.Settings), repository.Now.ToUnixTimeSeconds());
+        var expire = repository.Settings.KeepsBackups
+            ? $"""plan_expiry {rules} {now} "$(cat report)" "$(cat info)" """
+            : "keeps_nothing 1 && echo expire";
+        var (_, output, error) = _programs.Run(["env", "LC_ALL=C", "sh", _script, expire]);
         Assert.Equal("", error);
-        Assert.Equal(code != 0, output.StartsWith("ERROR: ", StringComparison.Ordinal));
-        return code == 0 ? output.Split('\n')[..^1] : [Refused];
+        var lines = output.Split('\n')[..^1];
+        var isRefused = lines is [] || lines[0].Contains("nothing was expired", StringComparison.OrdinalIgnoreCase);
+        return isRefused && lines.Length <= 1 ? [Refused] : lines;
+    }
+
+    private async Task<IReadOnlyList<Expiry>?> PrepareAsync(
+        ModelRepository repository, IReadOnlyList<PgBackRestBackup> sets)
+    {
+        var limits = RetentionRecord.LimitsOf(repository.Settings).Replace("=", ": ").Replace(",", ", ");
+        var keep = repository.Settings.KeepsBackups ? ", keep: true" : "";
+        var file = Write("zabbixdr.yaml", $$"""
+            {{TopologySamples.SingleServer}}
+            pgbackrest:
+              stanza: {{Stanza}}
+              repository: { type: posix, path: /backup }
+              retention: { {{limits}}{{keep}} }
+            """);
+        File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        await using var deployment = DeploymentSession.Open(file, new SessionAccess());
+        var node = new DryRunNode(deployment.Nodes.All[0].Definition, repository.DryRun);
+        var (request, content) = (new ExpireRequest(null, 1, TimeSpan.FromMinutes(1)), new StanzaContent(sets, []));
+        var (expiries, _) = await DrException.TryAsync(
+            () => Expiry.PrepareAsync(deployment, node, request, content, CancellationToken.None));
+        return expiries;
+    }
+
+    private string Write(string name, string text)
+    {
+        var file = Path.Combine(_programs.Folder, name);
+        File.WriteAllText(file, text);
+        return file;
+    }
+
+    private sealed class DryRunNode(DrTopologyNode definition, string report) : INode
+    {
+        public DrTopologyNode Definition => definition;
+
+        public Task<CommandResult> RunAsync(
+            ObservingCommand command, Action<string> onLine, CancellationToken cancellation)
+        {
+            Array.ForEach(report.Split('\n'), onLine);
+            return Task.FromResult(new CommandResult(0, "", ""));
+        }
+
+        public Task<CommandResult> RunAsync(ObservingCommand command, CancellationToken cancellation) =>
+            throw new NotSupportedException();
+
+        public Task<CommandResult> RunAsync(
+            ObservingCommand command, Stream destination, CancellationToken cancellation) =>
+            throw new NotSupportedException();
+
+        public Task<Stream> ConverseAsync(ObservingCommand command, CancellationToken cancellation) =>
+            throw new NotSupportedException();
     }
 }

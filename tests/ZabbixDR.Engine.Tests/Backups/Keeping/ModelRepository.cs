@@ -24,6 +24,12 @@ internal sealed class ModelRepository(RepositorySettings settings)
 
     public bool HasWalRetention { get; set; }
 
+    /// <summary>The text of pgbackrest.conf.</summary>
+    public string Configuration { get; set; } = "";
+
+    /// <summary>A set that is in the repository, but not in backup.info.</summary>
+    public ModelSet? Unlisted { get; set; }
+
     /// <summary>The output of info, in the form of a recorded one.</summary>
     public string Info
     {
@@ -31,8 +37,14 @@ internal sealed class ModelRepository(RepositorySettings settings)
         {
             var document = JsonNode.Parse(s_recorded)!;
             var sample = document[0]!["backup"]![0]!;
-            document[0]!["backup"] = new JsonArray([.. Sets.Select(set => set.ToJson(sample.DeepClone()))]);
+            document[0]!["backup"] = new JsonArray([.. Sets.Where(set => set != Unlisted).Select(ToJson)]);
+            var first = document[0]!["db"]![0]!;
+            var upgraded = first.DeepClone();
+            upgraded["id"] = 2;
+            document[0]!["db"] = new JsonArray(first.DeepClone(), upgraded);
             return document.ToJsonString(ModelSet.AsPgBackRest);
+
+            JsonNode ToJson(ModelSet set) => set.ToJson(sample.DeepClone());
         }
     }
 
@@ -57,7 +69,11 @@ internal sealed class ModelRepository(RepositorySettings settings)
         Due.SelectMany(set => new[] { $"expire full backup {set.Label}", $"remove expired backup {set.Label}" })
             .Select(text => $"repo1: {text}")
             .Prepend($"expire command begin 2.55.1: --dry-run{(HasWalRetention ? " --repo1-retention-archive=1" : "")}")
-            .Select(text => $"2026-11-29 12:55:12.477 P00   INFO: [DRY-RUN] {text}"));
+            .Select(text => $"2026-11-29 12:55:12.477 P00   INFO: [DRY-RUN] {text}"))
+        + (Unlisted is null
+            ? ""
+            : $"\n2026-11-29 12:55:12.477 P00   WARN: [DRY-RUN] backup '{Unlisted}' found in repository added to "
+                + "backup.info");
 
     public static RepositorySettings WithKeep(int? full = 2) =>
         new() { Type = RepositoryType.Posix, Path = "/backup", RetentionFull = full, RetentionKeep = true };

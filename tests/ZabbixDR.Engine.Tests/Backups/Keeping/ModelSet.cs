@@ -22,6 +22,8 @@ internal sealed class ModelSet(char type, DateTimeOffset stop, ModelSet? prior)
 
     public bool HasPageErrors { get; set; }
 
+    public int DatabaseId { get; set; } = 1;
+
     public int Timeline { get; set; } = 5;
 
     public SortedDictionary<string, string> Annotations { get; } = new(StringComparer.Ordinal);
@@ -36,6 +38,7 @@ internal sealed class ModelSet(char type, DateTimeOffset stop, ModelSet? prior)
         set["type"] = type switch { 'F' => "full", 'D' => "diff", _ => "incr" };
         set["prior"] = prior?.Label;
         set["error"] = HasPageErrors;
+        set["database"]!["id"] = DatabaseId;
         set["archive"]!["start"] = $"{Timeline:X8}{stop.ToUnixTimeSeconds():X16}";
         set["timestamp"] = new JsonObject
         {
