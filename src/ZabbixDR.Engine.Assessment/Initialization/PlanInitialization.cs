@@ -76,7 +76,7 @@ public static class PlanInitialization
             {
                 true => "none",
                 _ when switchover => "during the switchover, if WAL archiving needs a restart",
-                _ => "while the primary restarts, if WAL archiving needs a restart",
+                _ => "while PostgreSQL restarts, if WAL archiving needs a restart",
             },
             Skipped = [.. all.Where(one => !one.IsNeeded).Select(one => one.Step.Title)],
         };

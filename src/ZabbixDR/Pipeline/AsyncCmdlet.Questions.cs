@@ -133,7 +133,8 @@ public abstract partial class AsyncCmdlet
     /// <param name="question">The question below the text.</param>
     /// <param name="title">The title of the question.</param>
     protected ChangePermit? AskToChange(string text, string question, string title) =>
-        Ask(() => ShouldProcess(Terminal.Fit(Host, text, "What if: "), $"{text}\n{question}", title))
+        Ask(() => ShouldProcess(
+            Terminal.Fit(Host, text, "What if: "), Terminal.Fit(Host, $"{text}\n{question}"), title))
             ? Permit(title)
             : null;
 
@@ -154,7 +155,7 @@ public abstract partial class AsyncCmdlet
             return Permit(title);
         }
 
-        return Ask(() => ShouldContinue($"{text}\n{question}", title)) ? Permit(title) : null;
+        return Ask(() => ShouldContinue(Terminal.Fit(Host, $"{text}\n{question}"), title)) ? Permit(title) : null;
     }
 
     /// <summary>Whether a change with a high impact would prompt, and nobody could answer.</summary>
