@@ -88,8 +88,57 @@ public sealed partial class ZabbixSqlTests
                 "Restore macro {$PORT} value  ******",
             ],
             rows.Select(row => $"{row.Action} {row.Object} {row.Field} {row.Present} {row.Restored}"));
+        Assert.All(rows, row => Assert.Equal((row.Present, row.Restored), (row.PresentText, row.RestoredText)));
         Assert.All(rows, row => Assert.Equal(("web01", row.Field == "delay"), (row.Host, row.Conflict is not null)));
         Assert.Equal(now, await change.DumpAsync());
+    }
+
+    // Zabbix replaces the functions of a trigger when an expression changes.
+    [Theory]
+    [InlineData("7.0", "UPDATE config SET severity_name_4 = 'Major'")]
+    [InlineData("7.4", "DELETE FROM settings WHERE name = 'severity_name_4'; "
+        + "INSERT INTO settings (name, type, value_str) VALUES ('severity_name_4', 1, 'Major')")]
+    public async Task A_preview_has_expressions_names_and_words_as_the_frontend_shows_them(
+        string version, string renameSeverity)
+    {
+        const string Change =
+            """
+            DELETE FROM functions; UPDATE items SET key_ = 'get[http://u:secret@web]' WHERE itemid = 102;
+            INSERT INTO functions (functionid, itemid, triggerid, name, parameter)
+            VALUES (302, 102, 201, 'avg', '$,{$SPAN}'), (303, 101, 201, 'min', '$,5m');
+            UPDATE triggers SET expression = '{302}>{$MAX} or "{303}"="\""', recovery_expression = '{303}<1',
+                priority = 9, type = 1;
+            INSERT INTO proxy (proxyid, name) VALUES (5, 'edge');
+            UPDATE hosts SET status = 1, proxyid = 5 WHERE hostid = 11;
+            UPDATE items SET type = 7 WHERE itemid = 101; UPDATE sla SET status = 0;
+            UPDATE users SET roleid = 3, passwd = 'other' WHERE userid = 2
+            """;
+        const string Before = "UPDATE triggers SET priority = 4; INSERT INTO sla (slaid, name) VALUES (1, 'Shop')";
+        var change = await SampleChange.MakeAsync(postgres, version, Change, $"{Before}; {renameSeverity}");
+
+        var result = Assert.Single(await change.UndoAllAsync(isPreview: true));
+
+        var rows = result.Preview.Where(row => row.Action == ZabbixUndoAction.Revert).ToList();
+        Assert.Equal(
+            [
+                "host web01, proxyid: edge > none",
+                "host web01, status: Disabled > Enabled",
+                "item load, key_: get[http://u:******@web] > load",
+                "item load, type: Zabbix agent (active) > Zabbix trapper",
+                "sla Shop, status: Disabled > Enabled",
+                """trigger high load, expression: avg(/web02/get[http://u:******@web],{$SPAN})>{$MAX} or "{303}"="""
+                    + "\"\\\"\" > last(/web01/load)>5",
+                "trigger high load, priority: 9 > Major",
+                "trigger high load, recovery_expression: min(/web01/load,5m)<1 > ",
+                "trigger high load, type: Multiple > Single",
+                "user anna, passwd: ****** > ******",
+                "user anna, roleid: Super admin role > User role",
+            ],
+            rows.Select(row => $"{row.Object}, {row.Field}: {row.PresentText} > {row.RestoredText}")
+                .Order(StringComparer.Ordinal));
+        Assert.Contains(rows, row => row is { Field: "roleid", Present: "3", Restored: "1" });
+        Assert.Contains(rows, row => row is { Field: "expression", Restored: "{301}>5" });
+        Assert.Equal(["The old password of user anna would work again."], result.Warnings);
     }
 
     // TimescaleDB keeps a batch as a row with a plain itemid, in a table with columns of this type.

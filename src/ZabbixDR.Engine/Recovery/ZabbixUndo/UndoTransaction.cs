@@ -29,6 +29,9 @@ internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema 
     private static readonly string s_restoreDeleted = EmbeddedText.Read("restore-deleted.sql")
         + EmbeddedText.Read("find-duplicates.sql");
 
+    private static readonly string s_beginPreview =
+        OwnerFunctions.ReadWith("list-words.sql") + EmbeddedText.Read("describe-values.sql");
+
     private static readonly string s_preview = EmbeddedText.Read("preview-rows.sql");
 
     private static readonly string s_finish = OwnerFunctions.ReadWith("restore-rights.sql")
@@ -46,12 +49,12 @@ internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema 
 
         async Task FillAsync(CancellationToken stop)
         {
-            var begin = $"\\set renames {options.RenamesNewHost}\n{schema.SetVariable}{s_begin}"
-                + $"\\set is_preview {options.IsPreview}\n";
+            var begin = $"\\set renames {options.RenamesNewHost}\n\\set is_preview {options.IsPreview}\n"
+                + schema.SetVariable + s_begin;
             if (options.IsPreview)
             {
                 // A sequence does not roll back.
-                begin += "\\set has_changelog false\n";
+                begin += $"\\set has_changelog false\n{s_beginPreview}";
             }
             else if (mistakes.Any(one => one.Mistake.IsOfDiscovery) && mistakes.Any(one => !one.Mistake.IsOfDiscovery))
             {

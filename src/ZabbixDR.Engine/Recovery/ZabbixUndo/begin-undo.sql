@@ -5,6 +5,11 @@ SET LOCAL lock_timeout = '1min';
 SET LOCAL jit = off;
 SET LOCAL work_mem = '64MB';
 
+-- The verbs of the warnings. A preview writes nothing.
+SELECT * FROM (
+    VALUES (FALSE, 'is', 'can', 'works', 'applies'), (TRUE, 'would be', 'could', 'would work', 'would apply')
+) verbs (is_conditional, "is", can, works, applies) WHERE is_conditional = :is_preview \gset
+
 -- A table holds its locks until the commit, also if it is dropped. New tables for each undone transaction would fill
 -- the server's lock table, which Zabbix needs too. So they are made once, and emptied. The script that fills a table
 -- explains it. The operation of a restored row is that of Zabbix's change log: 1 for new, 2 for changed, 3 for removed.
@@ -21,6 +26,7 @@ CREATE TEMP TABLE tables (number int, relname text, relation regclass, count big
 CREATE TEMP TABLE keys (
     key bigint, child text, parent text, target oid, columns text[], targets text[], applies jsonb, kind text,
     mode text, lookup text);
+CREATE TEMP TABLE all_keys (LIKE keys);
 CREATE TEMP TABLE used (relation regclass);
 CREATE TEMP TABLE twins (id int, relname text, old text, new bigint);
 CREATE TEMP TABLE refs (id int, key bigint, kind text, target oid, value jsonb, referred int, is_there bool);

@@ -64,7 +64,7 @@ SELECT format('DO %L', format('BEGIN RAISE EXCEPTION ''%%'', %L; END', problem))
 FROM impossible WHERE is_all LIMIT 1 \gexec
 INSERT INTO warnings SELECT problem FROM impossible;
 INSERT INTO warnings
-SELECT format('Host group %s was deleted since. It is back, without user rights.', content->>'name')
+SELECT format('Host group %s was deleted since. It %s back, without user rights.', content->>'name', :'is')
 FROM missing WHERE state = 'group';
 INSERT INTO warnings
 SELECT format('Host group %s was created anew since. The hosts are in the new one.', content->>'name')

@@ -61,6 +61,9 @@ SELECT *, CASE WHEN kind = 'axis' THEN CASE child
     key) AS lookup
 FROM (SELECT row_number() OVER () AS key, * FROM known) numbered;
 
+-- restore-deleted.sql keeps only the keys that it checks. A preview needs the others too.
+INSERT INTO all_keys TABLE keys;
+
 INSERT INTO used
 SELECT relation FROM tables UNION SELECT target::regclass FROM keys
 UNION SELECT relation FROM unnest(:'usual'::text[]) name, to_regclass(format('%I.%I', :'schema', name)) relation

@@ -47,7 +47,7 @@ WITH widened AS (
     RETURNING name
 )
 INSERT INTO warnings
-SELECT format('Action %s is disabled: a condition named what was deleted since. Check it, and enable it.', name)
+SELECT format('Action %s %s disabled: a condition named what was deleted since. Check it, and enable it.', name, :'is')
 FROM widened ORDER BY name;
 
 -- A trigger whose problem is gone must be able to report it again.

@@ -33,14 +33,18 @@ FROM (
             WHEN 'hosts_groups' THEN concat('membership of group ', (
                 SELECT name FROM :"schema".hstgrp WHERE groupid = (content->>'groupid')::bigint))
             ELSE pg_temp.label(relname, content) END,
-        field, texts[1], texts[2], conflict
+        field, texts[1], texts[2], texts[3], texts[4], conflict
     FROM masked, LATERAL (
-        SELECT array_agg(CASE WHEN is_secret AND value <> '' THEN '******'
+        SELECT array_agg(CASE WHEN is_secret AND stored <> '' THEN '******'
             ELSE regexp_replace(regexp_replace(value, '((?:^|://)[^/:@\s]*:)[^/\s]*@', '\1******@', 'g'),
                 '([?&][\w-]*(?:token|key|secret|pass|sig|auth)[\w-]*=)[^&\s]*', '\1******', 'gi') END ORDER BY number)
-        FROM (VALUES (1, present->>field), (2, old->>field)) pair (number, value)) pair (texts)
-    UNION ALL SELECT DISTINCT 'Conflict', host, '', NULL, NULL, NULL, obstacle FROM obstacles
-    UNION ALL SELECT 'Conflict', NULL, '', NULL, NULL, NULL, conflict || ' was changed again since'
+        FROM (
+            VALUES (1, present->>field, present->>field), (2, old->>field, old->>field),
+                (3, present->>field, pg_temp.text_of(:'schema', relname, present, field, TRUE)),
+                (4, old->>field, pg_temp.text_of(:'schema', relname, old, field, FALSE))
+        ) sides (number, stored, value)) sides (texts)
+    UNION ALL SELECT DISTINCT 'Conflict', host, '', NULL, NULL, NULL, NULL, NULL, obstacle FROM obstacles
+    UNION ALL SELECT 'Conflict', NULL, '', NULL, NULL, NULL, NULL, NULL, conflict || ' was changed again since'
     FROM conflicts WHERE NOT is_of_field
-) shown ("Action", "Host", "Object", "Field", "Present", "Restored", "Conflict")
+) shown ("Action", "Host", "Object", "Field", "Present", "Restored", "PresentText", "RestoredText", "Conflict")
 ORDER BY "Conflict" IS NULL, "Action" = 'Restore', "Host", "Object", "Field";

@@ -117,7 +117,7 @@ public static class UndoChange
             .Select(same => new ZabbixChange(0, [.. same.SelectMany(change => change.Entries)])).ToList();
         var actions = ZabbixChange.ActionsOf(changes)
             .Union(parts.Where(part => !part.HasConfiguration).SelectMany(ActionsOf));
-        var access = together.SelectMany(change => change.Access).Select(who => $"works again: {who}");
+        var access = together.SelectMany(change => change.Access).Select(who => $"will work again: {who}");
         var details = parts.Select(
             part => $"{part.Mistake.Xid}, at {part.Path.CommittedAt:u}: "
                 + string.Join(

@@ -63,14 +63,14 @@ WHERE relname IN (SELECT relname FROM missing) GROUP BY indexrelid, relation, re
 
 -- Who can log in again.
 INSERT INTO warnings
-SELECT format('User %s is back, and can log in with the old password.', content->>'username')
+SELECT format('User %s %s back, and %s log in with the old password.', content->>'username', :'is', :'can')
 FROM missing WHERE relname = 'users'
-UNION ALL SELECT format('API token %s works again.', content->>'name')
+UNION ALL SELECT format('API token %s %s again.', content->>'name', :'works')
 FROM missing WHERE relname = 'token' AND content->>'status' = '0'
-UNION ALL SELECT DISTINCT format(CASE relname
-    WHEN 'users' THEN 'The old password of %s works again.'
-    WHEN 'token' THEN 'The old secret, status or expiry of API %s applies again.'
-    ELSE 'The members of %s can log in again.' END, label)
+UNION ALL SELECT DISTINCT CASE relname
+    WHEN 'users' THEN format('The old password of %s %s again.', label, :'works')
+    WHEN 'token' THEN format('The old secret, status or expiry of API %s %s again.', label, :'applies')
+    ELSE format('The members of %s %s log in again.', label, :'can') END
 FROM fields
 WHERE (relname, name) IN (('users', 'passwd'), ('token', 'token'), ('token', 'status'), ('token', 'expires_at'))
     OR (relname, name, old) = ('usrgrp', 'users_status', '0');
