@@ -1,4 +1,4 @@
-# Finds the faults that pgBackRest's verify does not report. RepositoryJudge.cs has the same rules.
+# Finds the faults that pgBackRest's verify does not report. Backups/Faults has the same rules.
 # Input: lines that begin with their kind: info (one member of the JSON), backup and archive (a path of the listing),
 # and history (the archive, the timeline, and one line of its history file).
 # Variables: wal_sets and wal_type (the options retention-archive and retention-archive-type).
