@@ -110,7 +110,7 @@ internal sealed class DeadServices(
             .ConfigureAwait(false);
         return service.Role switch
         {
-            _ when fence.IsThere => $"it is fenced by {UnitFence.PathFor(service.Unit)}",
+            _ when fence.IsThere => $"it is blocked by {UnitFence.PathFor(service.Unit)}",
             NodeRole.Postgres =>
                 await _guard.FindObstacleAsync(service.Node, service.Unit, cancellation).ConfigureAwait(false),
             not NodeRole.Etcd when _withoutPatroni.Contains(service.Node) =>

@@ -59,7 +59,7 @@ internal sealed class RunErrors(RunHistory history)
         var fenced =
             from node in steps.GroupBy(one => one.Step.Node)
             from unit in FenceUnit.FencedBy([.. node])
-            select (node.Key, $"{unit} is stopped and fenced.");
+            select (node.Key, $"{unit} is stopped and blocked.");
         string?[] lines =
         [
             $"The run was stopped by the user after {steps.Count(one => IsDone(one.Status))} of {steps.Count} steps.",
@@ -101,7 +101,7 @@ internal sealed class RunErrors(RunHistory history)
         var (last, status) = steps.Last(step => step.Status != DrStepStatus.Waiting);
         var state = IsDone(status) ? "done" : "begun";
         var fenced = FenceUnit.FencedBy(steps) is { Count: > 0 } units
-            ? $"; stopped and fenced: {string.Join(", ", units)}"
+            ? $"; stopped and blocked: {string.Join(", ", units)}"
             : "";
         var done = steps.Count(step => IsDone(step.Status));
         return $"{done} of {steps.Count} steps done, the last one {state}: {last.What}{fenced}";

@@ -8,7 +8,7 @@ public static class ScheduledJobErrors
         DrErrorKind.NotFound,
         host,
         $"Starting the job {string.Join(", ", jobs)}",
-        host is null ? "none of the hosts that were read has it" : "it is not installed",
+        host is null ? "it was not found on the hosts that were checked" : "it is not installed",
         "Get-DrSchedule lists the jobs of each host, and Install-DrSchedule installs them.");
 
     /// <error>Start-DrSchedule got neither -Job nor a job from the pipeline.</error>

@@ -39,7 +39,7 @@ public sealed class SingleServerRebuildTests(LabFixture fixture) : SingleServerR
             $"[ ! -d /etc/postgresql/17 ] || {{ pg_conftool set port 5440; systemctl restart {Unit}; }}");
         ConnectToNewHost();
 
-        Assert.Contains($"Stop {Unit} and fence it", Preview("Restore-DrCluster"), StringComparison.Ordinal);
+        Assert.Contains($"Stop {Unit} and block it", Preview("Restore-DrCluster"), StringComparison.Ordinal);
     }
 
     [Fact]

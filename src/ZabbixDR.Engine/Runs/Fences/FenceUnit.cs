@@ -31,7 +31,7 @@ internal sealed record FenceUnit : NodeStep
     {
         Id = Named("fence", node, unit),
         Node = node.Name,
-        What = $"Stop {unit} and fence it",
+        What = $"Stop {unit} and block it",
         Why = why,
         Commands =
         [
@@ -42,7 +42,7 @@ internal sealed record FenceUnit : NodeStep
         ],
         Destructive = true,
         Idempotent = true,
-        Proof = "The fence exists, systemd has loaded it, and the unit has no main process.",
+        Proof = "The block exists, systemd has loaded it, and the unit has no main process.",
         Undo = string.Concat(StartConfFence.LiftCommands(unit).Select(command => $"{command} && "))
             + $"rm {UnitFence.PathFor(unit)} && systemctl daemon-reload; {undo}",
         TimeLimit = s_limit,
@@ -74,7 +74,7 @@ internal sealed record FenceUnit : NodeStep
         }
 
         return fence.Holds
-            ? new StepState(report.IsDown, $"{Unit} is fenced and {report.ActiveState}")
+            ? new StepState(report.IsDown, $"{Unit} is blocked and {report.ActiveState}")
             : StepState.NotDone($"{UnitFence.PathFor(Unit)} does not exist, or systemd has not loaded it");
     }
 

@@ -35,11 +35,11 @@ internal sealed record LiftFence : NodeStep, ILiftsFence
     {
         Id = Named("unfence", node, unit),
         Node = node.Name,
-        What = $"Remove the fence of {unit}, and leave it stopped",
+        What = $"Unblock {unit}, and leave it stopped",
         Why = "You start it when its packages fit the recovered data (-LeaveZabbixStopped).",
         Commands = [.. UnitFence.LiftCommands(unit)],
         Idempotent = true,
-        Proof = "The fence does not exist.",
+        Proof = "The block does not exist.",
         Undo = "Nothing to undo: nothing starts.",
         TimeLimit = TimeSpan.FromMinutes(1),
         Unit = unit,

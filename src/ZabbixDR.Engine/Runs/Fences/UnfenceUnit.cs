@@ -12,11 +12,11 @@ internal sealed record UnfenceUnit : NodeStep, ILiftsFence
     {
         Id = Named("unfence", node, unit),
         Node = node.Name,
-        What = $"Remove the fence of {unit} and start it",
+        What = $"Unblock {unit} and start it",
         Why = why,
         Commands = [.. UnitFence.LiftCommands(unit), Start(unit).ToString()],
         Idempotent = true,
-        Proof = "The fence does not exist, and systemd reports the unit as active or activating.",
+        Proof = "The block does not exist, and systemd reports the unit as active or activating.",
         Undo = $"systemctl stop {unit}",
         TimeLimit = TimeSpan.FromMinutes(1),
         Unit = unit,

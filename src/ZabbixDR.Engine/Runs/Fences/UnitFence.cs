@@ -131,20 +131,20 @@ internal static class UnitFence
     {
         var path = PathFor(unit);
         var text = $"# Fenced by run {run} of ZabbixDR: {why}\n[Unit]\nAssertPathExists=!{path}\n";
-        return node.RunAsync(Script($"the fence of {unit}", SetScript, path, text), cancellation);
+        return node.RunAsync(Script($"the block of {unit}", SetScript, path, text), cancellation);
     }
 
     /// <summary>Removes the fence if it exists, and makes systemd reload the unit.</summary>
     public static async Task LiftAsync(IChangingNode node, string unit, CancellationToken cancellation)
     {
         await StartConfFence.LiftAsync(node, unit, cancellation).ConfigureAwait(false);
-        await node.RunAsync(Script($"the removal of the fence of {unit}", LiftScript, PathFor(unit)), cancellation)
+        await node.RunAsync(Script($"the removal of the block of {unit}", LiftScript, PathFor(unit)), cancellation)
             .ConfigureAwait(false);
     }
 
     /// <summary>The same, and then another command of root's, in one round trip.</summary>
     public static ChangingCommand LiftBefore(string unit, ChangingCommand next) => Script(
-        $"the removal of the fence, and {next}", LiftScript, [PathFor(unit), next.Program, .. next.Arguments]);
+        $"the removal of the block, and {next}", LiftScript, [PathFor(unit), next.Program, .. next.Arguments]);
 
     private static ChangingCommand Script(string title, string script, params string[] arguments) =>
         new("sh", ["-c", script, "zabbixdr", .. arguments]) { User = "root", Title = title };

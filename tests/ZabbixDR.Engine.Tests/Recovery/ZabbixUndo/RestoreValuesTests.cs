@@ -14,6 +14,6 @@ public sealed class RestoreValuesTests
         var warnings = await RestoreValues.CountAsync(
             (_, _) => throw failure, new ZabbixSchema(1, "public", true, "zabbix"), [], tables, default);
 
-        Assert.Matches("the Values property does not count history, .*lock timeout", Assert.Single(warnings));
+        Assert.Matches("Could not count the rows of history, .*lock timeout", Assert.Single(warnings));
     }
 }

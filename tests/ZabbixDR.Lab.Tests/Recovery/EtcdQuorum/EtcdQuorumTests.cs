@@ -183,7 +183,7 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
         await IsBackAsync("etcd-3", broken);
     }
 
-    // During the copy, all members are stopped and fenced. The next step is the point of no return.
+    // During the copy, all members are stopped and blocked. The next step is the point of no return.
     [Fact]
     [Trait("Category", "Campaign")]
     public async Task Before_the_survivor_stands_alone_a_run_goes_back_and_after_it_no_more()

@@ -110,7 +110,7 @@ public sealed class UndoTests : IAsyncLifetime
         Assert.Contains(
             "\n  etcd-3: 3 of 6 steps done, the last one done: Stop etcd.service", said, StringComparison.Ordinal);
         Assert.Contains(
-            $"\n  {_leader}: 1 of 2 steps done, the last one done: Freeze Patroni, and fence it. "
+            $"\n  {_leader}: 1 of 2 steps done, the last one done: Freeze Patroni, and block it. "
                 + "PostgreSQL keeps running",
             said,
             StringComparison.Ordinal);

@@ -77,7 +77,7 @@ public sealed class DisturbedRecoveryTests(LabFixture fixture) : PointInTimeGrou
         var told = Assert.Single(
             Fixture.Session.Shown, line => line.Contains("Resume-DrRun", StringComparison.Ordinal));
         Assert.Contains("to roll back: Undo-DrRun", told, StringComparison.Ordinal);
-        Assert.Contains("patroni.service is stopped and fenced", told, StringComparison.Ordinal);
+        Assert.Contains("patroni.service is stopped and blocked", told, StringComparison.Ordinal);
         AnotherOperator();
         var second = Fixture.Session.Run($"Restore-PgPointInTime -Latest -Node {Leader} -Confirm:$false").SingleError;
         Assert.Equal("LockHeld", second.FullyQualifiedErrorId.Split(',')[0]);

@@ -32,14 +32,14 @@ internal sealed record FreezePatroni : NodeStep, IAffectsHealthCheck
     {
         Id = $"freeze-{patroni.Node.Name}",
         Node = patroni.Node.Name,
-        What = "Freeze Patroni, and fence it. PostgreSQL keeps running, "
+        What = "Freeze Patroni, and block it. PostgreSQL keeps running, "
             + "but a load balancer that checks Patroni drops it",
         Why = "Patroni's login to etcd refers to a raft index that the restored cluster has not reached: "
             + "Patroni would hang, and PostgreSQL would be demoted. "
             + "An old leader key must not change the primary either, not even after a reboot of the node.",
         Commands = [.. UnitFence.SetCommands(patroni.Unit), Freeze(patroni.Unit).ToString()],
         Idempotent = true,
-        Proof = "systemd has read the fence, and Patroni's main process is frozen (state T) or not running.",
+        Proof = "systemd has read the block, and Patroni's main process is frozen (state T) or not running.",
         Undo = $"rm {UnitFence.PathFor(patroni.Unit)} "
             + $"&& systemctl daemon-reload && systemctl kill --signal=CONT --kill-who=main {patroni.Unit}",
         TimeLimit = TimeSpan.FromMinutes(1),

@@ -23,7 +23,7 @@ internal sealed record UnfreezePatroni : NodeStep, IAffectsHealthCheck
             + "Patroni then does what it would have done: without failsafe mode it demotes PostgreSQL.",
         Commands = [.. UnitFence.LiftCommands(patroni.Unit), Thaw(patroni.Unit).ToString()],
         Idempotent = true,
-        Proof = "The fence is gone, and Patroni's main process is not frozen.",
+        Proof = "The block is gone, and Patroni's main process is not frozen.",
         Undo = $"systemctl kill --signal=STOP --kill-who=main {patroni.Unit}",
         TimeLimit = TimeSpan.FromMinutes(1),
         Unit = patroni.Unit,

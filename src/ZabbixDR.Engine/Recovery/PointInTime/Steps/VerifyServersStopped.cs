@@ -25,7 +25,7 @@ internal sealed record VerifyServersStopped : RunStep
         What = $"Verify that PostgreSQL is still stopped on {string.Join(", ", others.Select(one => one.Node.Name))}",
         Why = "They must not become the primary. With synchronous replication, Patroni's keys in etcd prevent that. "
             + "Otherwise it is prevented only while they are stopped.",
-        Commands = ["(systemd) ActiveState of Patroni, and its fence", "(PostgreSQL) whether it answers"],
+        Commands = ["(systemd) ActiveState of Patroni, and its block", "(PostgreSQL) whether it answers"],
         Idempotent = true,
         Proof = "Each Patroni is stopped and blocked from starting, and nothing listens on PostgreSQL's socket there.",
         Undo = "Nothing to undo: the step only reads.",

@@ -22,7 +22,7 @@ internal sealed class TransactionFilter(TransactionSearch search)
             var (which, advice) = areDrops
                 ? ("dropped", $"To list the drops: {again} -ExcludeHousekeeping | Where-Object IsDestructive")
                 : ("dropped or rewritten", $"To see them: {again}{(search.All ? " -All" : "")}");
-            var warning = $"Some {which} relations have no name any more, so -Table does not find them. "
+            var warning = $"Some {which} relations can no longer be mapped to a table, so -Table does not find them. "
                 + $"Transactions left out for this reason: {NameList.Of(numbers, most: 5)}. {advice}";
             messages?.Report(new OperationMessage(IsWarning: true, warning));
         }

@@ -141,8 +141,8 @@ internal sealed class RestoreValues(UndoSource source, IReadOnlyList<UndoPart> p
         var names = string.Join(", ", tables.Select(table => table.Name));
         return failure is null
             ? []
-            : [$"The number of values is unknown: the Values property does not count {names}, "
-                + $"which lost no values. {failure.Finding}."];
+            : [$"Could not count the rows of {names}, so the Values property omits them. None of them were lost. "
+                + $"{failure.Finding}."];
     }
 
     private sealed record Reading(UndoPart Part, CopyStop Stop, List<string> Tables, int Offset = 0);
