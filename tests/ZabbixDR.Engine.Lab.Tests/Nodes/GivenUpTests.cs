@@ -12,7 +12,7 @@ public sealed class GivenUpTests(EngineLabFixture fixture)
 
     // The node takes up what was sent to it meanwhile, and opens the channel that nobody waits for any more.
     [Fact]
-    public async Task One_that_is_given_up_before_its_channel_was_open_is_ended_when_the_node_opens_it()
+    public async Task One_that_is_abandoned_before_its_channel_was_open_is_ended_when_the_node_opens_it()
     {
         await using var nodes = fixture.NewNodes();
         var node = EngineLabFixture.Changing(nodes, Host);

@@ -31,7 +31,7 @@ public sealed class SharedShellTests(EngineLabFixture fixture)
     }
 
     [Fact]
-    public async Task A_command_under_sudo_that_ignores_signals_ends_when_it_is_given_up()
+    public async Task A_command_under_sudo_that_ignores_signals_ends_when_it_is_abandoned()
     {
         var file = $"/tmp/stubborn-{Guid.NewGuid():N}";
         await using var nodes = fixture.NewNodes();

@@ -25,7 +25,7 @@ public sealed class LockTests(EngineLabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_refuses_a_number_that_was_overtaken()
+    public async Task A_node_refuses_a_number_that_was_superseded()
     {
         var node = fixture.Changing("zbx-siteA");
         var number = 1 + (await NodeLock.ReadAsync(node, CancellationToken.None)).FencingNumber;
@@ -100,7 +100,7 @@ public sealed class LockTests(EngineLabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Who_does_not_reach_a_node_is_told_that_the_lock_does_not_hold_there()
+    public async Task Who_does_not_reach_a_node_is_warned_that_the_lock_does_not_hold_there()
     {
         await using var session = Open(host => host != Elsewhere);
         var told = new Told();

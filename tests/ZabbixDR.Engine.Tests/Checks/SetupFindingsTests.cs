@@ -16,7 +16,7 @@ public sealed class SetupFindingsTests
     [InlineData($"{New} cluster.primary", null)]
     [InlineData("backup.exists stanza.status archiver.status configuration.age=old", null)]
     [InlineData("configuration.age=none schedule.verify", null)]
-    public void Only_a_deployment_that_never_had_backups_is_told_to_initialize(string failing, string? grouped)
+    public void Only_a_deployment_that_never_had_backups_is_advised_to_initialize(string failing, string? grouped)
     {
         var checks = failing.Split(' ').Select(word => word.Split('=')).Select(parts =>
             new DrCheck { Id = parts[0], Status = CheckStatus.Fail, Finding = "found", Actual = parts[^1] });

@@ -39,7 +39,7 @@ public sealed partial class ConfigurationArchivesTests
     [Theory]
     [InlineData(Key)]
     [InlineData(HardKey)]
-    public async Task The_documented_commands_prove_and_open_an_encrypted_archive(string key)
+    public async Task The_documented_commands_verify_and_open_an_encrypted_archive(string key)
     {
         using var local = new LocalArchives(key);
         local.Write("zabbix/agent.psk", "canary");
@@ -181,7 +181,7 @@ public sealed partial class ConfigurationArchivesTests
             """));
 
     [Fact]
-    public async Task A_node_that_sends_more_than_its_share_is_given_up()
+    public async Task A_node_that_sends_more_than_its_share_is_abandoned()
     {
         using var local = new LocalArchives();
         local.Write("big", new string('x', 3_000_000));

@@ -117,7 +117,7 @@ public sealed class ObjectiveTests
     }
 
     [Fact]
-    public void A_restore_drill_alone_cannot_prove_a_whole_recovery()
+    public void A_restore_drill_alone_cannot_verify_a_whole_recovery()
     {
         var drill = new ProvenRestore("set", "target", DateTimeOffset.UnixEpoch, TimeSpan.FromMinutes(10));
         var facts = Facts(s_healthy) with { Drill = drill };

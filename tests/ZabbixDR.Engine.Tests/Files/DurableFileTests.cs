@@ -38,7 +38,7 @@ public sealed class DurableFileTests : IDisposable
     }
 
     [Fact]
-    public void Given_up_it_leaves_nothing()
+    public void Abandoned_it_leaves_nothing()
     {
         using (var file = DurableFile.Create(_folder, "snapshot", ".db"))
         {

@@ -71,7 +71,7 @@ public sealed class MetricReportTests
         "MetricNotOfReadiness", Assert.Throws<DrException>(() => Part(Result("s3.bucket", CheckStatus.Pass))).Id);
 
     [Fact]
-    public void A_long_finding_leaves_room_for_the_remedy_on_one_line()
+    public void A_long_finding_leaves_space_for_the_remedy_on_one_line()
     {
         var result = Result("backup.age", CheckStatus.Fail) with { Finding = $"a\nb{new string('x', 5000)}" };
 

@@ -40,7 +40,7 @@ public sealed class ConversationTests
     }
 
     [Fact]
-    public async Task A_program_that_is_given_up_meanwhile_is_ended()
+    public async Task A_program_that_is_abandoned_meanwhile_is_ended()
     {
         var transport = new OneProcess("cat");
         var node = LocalNode.Over(transport);

@@ -72,7 +72,7 @@ public sealed class NodeFanOutTests
     }
 
     [Fact]
-    public async Task Cancelling_is_told_and_never_looks_like_fewer_nodes()
+    public async Task Cancelling_is_reported_and_never_looks_like_fewer_nodes()
     {
         using var stop = new CancellationTokenSource();
         var outcomes = CollectAsync(Four.ForEachAsync(

@@ -7,7 +7,7 @@ public sealed class ReconnectTests
     private static readonly ObservingCommand Look = new("sh", "-c", "printf 'one\\ntwo\\n'");
 
     [Fact]
-    public async Task A_command_that_only_looks_is_run_once_more_and_its_first_output_is_forgotten()
+    public async Task A_read_only_command_is_run_once_more_and_its_first_output_is_forgotten()
     {
         var transport = new BreakingTransport(1, "on");
 
@@ -27,7 +27,7 @@ public sealed class ReconnectTests
     }
 
     [Fact]
-    public async Task A_second_break_is_told()
+    public async Task A_second_break_is_reported()
     {
         var transport = new BreakingTransport(2);
 

@@ -34,7 +34,7 @@ public sealed class SharedReadsTests
     }
 
     [Fact]
-    public async Task Who_gives_up_does_not_take_the_answer_from_the_others()
+    public async Task Who_cancels_does_not_take_the_answer_from_the_others()
     {
         await using var shared = new SharedReads();
         var (answer, reads) = (new TaskCompletionSource<string>(), 0);

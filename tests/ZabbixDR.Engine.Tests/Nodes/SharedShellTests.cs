@@ -119,7 +119,7 @@ public sealed class SharedShellTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_command_that_hangs_holds_up_no_other_and_ends_when_it_is_given_up()
+    public async Task A_command_that_hangs_holds_up_no_other_and_ends_when_it_is_abandoned()
     {
         var file = Path.Combine(_folder.FullName, "pid");
         using var stop = new CancellationTokenSource();

@@ -39,7 +39,7 @@ public sealed class DeadlineTests
     [InlineData("slow", 1, "good", false)]
     [InlineData("slow", Never, "within 15 s", true)]
     [InlineData(null, Never, "within 4 s", false)]
-    public async Task An_open_question_to_a_host_goes_on_after_the_first_limit(
+    public async Task An_open_request_to_a_host_continues_after_the_first_limit(
         string? node, int seconds, string outcome, bool isExtended)
     {
         var time = new TestTime();

@@ -25,7 +25,7 @@ public sealed class PrimaryRulesTests
     [Theory]
     [InlineData(DrErrorKind.Busy)]
     [InlineData(DrErrorKind.Authentication)]
-    public void A_write_does_not_pass_over_a_server_that_refuses_the_question(DrErrorKind kind)
+    public void A_write_does_not_pass_over_a_server_that_refuses_the_query(DrErrorKind kind)
     {
         var failure = DrException.Of(kind, B, "Asking", "refused", "Wait.");
         var state = s_healthy.Where(B, server => WithoutPatroni(server) with { Facts = new(null, failure) });
@@ -34,11 +34,11 @@ public sealed class PrimaryRulesTests
     }
 
     [Fact]
-    public void A_primary_is_proven_although_its_standby_is_off() =>
+    public void A_primary_is_verified_although_its_standby_is_off() =>
         Assert.Equal(A, ((DeploymentState)s_healthy.Without(B)).RequireProvenPrimary().Name);
 
     [Fact]
-    public void A_writing_server_without_Patroni_is_the_primary_but_not_a_proven_one()
+    public void A_writing_server_without_Patroni_is_the_primary_but_not_a_verified_one()
     {
         var state = s_healthy.Where(A, WithoutPatroni);
 

@@ -70,7 +70,7 @@ public sealed partial class PgBackRestErrorsTests
     }
 
     [Fact]
-    public void A_lock_of_those_who_archive_is_told_from_a_backups_and_where_it_lies()
+    public void An_archive_lock_is_distinguished_from_a_backup_lock_and_its_path_is_reported()
     {
         // 2.55.1 on a server that archives through the repository's host.
         const string pushed =

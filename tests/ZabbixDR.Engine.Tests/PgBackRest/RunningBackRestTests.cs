@@ -25,7 +25,7 @@ public sealed class RunningBackRestTests
     [InlineData("  7 root   Tue Nov  3 01:02:03 2026 sudo -u postgres pgbackrest --stanza=main backup", false)]
     [InlineData("  7 root   Tue Nov  3 01:02:03 2026 pgbackrest --exec-id=1-2 --stanza=main backup:local", false)]
     [InlineData("", false)]
-    public void What_takes_the_stanzas_backup_lock_is_told_from_all_else(string line, bool found) =>
+    public void What_takes_the_stanzas_backup_lock_is_distinguished_from_all_else(string line, bool found) =>
         Assert.Equal(
             found,
             RunningBackRest.Find("n", "main", [line])

@@ -32,7 +32,7 @@ public sealed class ControlFileTests
     }
 
     [Fact]
-    public void What_is_no_control_file_is_told_apart() =>
+    public void What_is_no_control_file_is_recognised() =>
         Assert.Null(ControlFile.Parse(["pg_controldata: error: could not open file"]));
 
     [Theory]

@@ -58,7 +58,7 @@ public sealed class RecoveryLogTests
     }
 
     [Fact]
-    public void A_server_that_is_started_again_has_nothing_to_tell_of_it_and_goes_on_with_what_was_told()
+    public void A_restarted_server_logs_nothing_new_and_keeps_what_was_reported_before()
     {
         var complete = Array.FindIndex(
             s_recorded, line => line.EndsWith("archive recovery complete", StringComparison.Ordinal));
@@ -114,7 +114,7 @@ public sealed class RecoveryLogTests
     }
 
     [Fact]
-    public void A_target_that_was_not_reached_is_told_in_PostgreSQLs_words()
+    public void A_target_that_was_not_reached_is_reported_in_PostgreSQLs_words()
     {
         var log = RecoveryLog.Read(
             [

@@ -3,7 +3,7 @@ namespace ZabbixDR.Engine.Tests.Postgres;
 public sealed class RecoveryTargetTests
 {
     [Fact]
-    public void A_moment_keeps_its_microseconds_and_is_told_in_UTC()
+    public void A_time_keeps_its_microseconds_and_is_shown_in_UTC()
     {
         var moment = new DateTimeOffset(2026, 3, 14, 3, 40, 0, TimeSpan.FromHours(1)).AddMicroseconds(123456);
 
@@ -14,7 +14,7 @@ public sealed class RecoveryTargetTests
     }
 
     [Fact]
-    public void What_is_left_out_is_told() => Assert.Equal(
+    public void What_is_left_out_is_reported() => Assert.Equal(
         ["just before transaction 7", "position 0/1F000028", "restore point x", "the end of the archived WAL"],
         new[]
         {

@@ -23,7 +23,7 @@ public sealed class RolePasswordsTests
     ];
 
     [Fact]
-    public void Only_what_differs_is_set_and_no_hash_is_told()
+    public void Only_what_differs_is_set_and_no_hash_is_shown()
     {
         var difference = RolePasswords.Compare(s_before, s_recovered);
 

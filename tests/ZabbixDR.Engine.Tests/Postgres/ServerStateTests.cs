@@ -13,7 +13,7 @@ public sealed class ServerStateTests
     private INode Node => _world.Session.Nodes.With(NodeRole.Postgres)[0];
 
     [Fact]
-    public async Task A_server_that_cannot_be_asked_answers_no_question()
+    public async Task A_server_that_cannot_be_reached_answers_no_query()
     {
         foreach (var failure in new[]
         {

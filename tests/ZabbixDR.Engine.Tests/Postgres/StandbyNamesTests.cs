@@ -17,7 +17,7 @@ public sealed class StandbyNamesTests
     [InlineData("FIRST 2(b,c,d)", "c;d", true)]
     [InlineData("any 2 (*)", "c", false)]
     [InlineData("ANY 1 (b, \"c\")", "c", true)]
-    public void Commits_go_on_only_with_enough_of_the_named_standbys(string setting, string standbys, bool goOn) =>
+    public void Commits_continue_only_with_enough_of_the_named_standbys(string setting, string standbys, bool goOn) =>
         Assert.Equal(
             goOn, StandbyNames.Parse(setting).AreMetBy(standbys.Split(';', StringSplitOptions.RemoveEmptyEntries)));
 }

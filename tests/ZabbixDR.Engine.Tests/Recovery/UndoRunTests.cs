@@ -51,7 +51,7 @@ public sealed class UndoRunTests
     }
 
     [Fact]
-    public async Task A_run_is_undone_as_soon_as_another_that_goes_back_from_it_holds_the_lock()
+    public async Task A_run_is_undone_as_soon_as_its_rollback_holds_the_lock()
     {
         var world = new SimulatedWorld(1);
         await RunUntilDeathAsync(world, 20);

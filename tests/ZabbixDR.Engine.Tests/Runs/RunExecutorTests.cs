@@ -147,7 +147,7 @@ public sealed class RunExecutorTests
     }
 
     [Fact]
-    public async Task A_look_that_takes_too_long_is_repeated()
+    public async Task A_check_that_takes_too_long_is_repeated()
     {
         var world = new SimulatedWorld(1);
         var executor = new RunExecutor(
@@ -161,7 +161,7 @@ public sealed class RunExecutorTests
     }
 
     [Fact]
-    public async Task What_is_done_already_is_not_done_again_and_is_told_so()
+    public async Task What_is_done_already_is_not_done_again_and_is_reported_as_done()
     {
         var world = new SimulatedWorld(1);
         await new RunExecutor(world.Work, RunHistory.Begin(Plan("one", 3)), world, world, _ => { }).RunAsync(

@@ -21,7 +21,7 @@ public sealed class StepVerificationTests
     }
 
     [Fact]
-    public async Task A_step_that_no_look_finds_done_fails()
+    public async Task A_step_that_no_check_finds_done_fails()
     {
         var work = new StallingWork(stalledLooks: int.MaxValue, timesOut: false);
 

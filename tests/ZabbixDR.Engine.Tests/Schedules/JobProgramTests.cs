@@ -140,7 +140,7 @@ public sealed class JobProgramTests : IDisposable
     [Theory]
     [InlineData("F2027-01-01 F2027-01-08 F2027-01-15", "ERROR: pgBackRest's expire --set=20270101-000000F had no", 1)]
     [InlineData("F2027-01-01 F2027-01-08=soon F2027-01-15", "ERROR: the mark of 20270108-000000F cannot be read", 0)]
-    public async Task An_expiry_that_cannot_go_on_fails_the_job(string sets, string message, int changes)
+    public async Task An_expiry_that_cannot_continue_fails_the_job(string sets, string message, int changes)
     {
         SetKeeping(sets);
 

@@ -116,7 +116,7 @@ public sealed class JudgeScenarioTests
     }
 
     [Fact]
-    public void Of_two_primaries_the_one_without_the_lock_is_stopped()
+    public void In_a_split_brain_the_primary_without_the_lock_is_stopped()
     {
         var split = s_healthy with { IsSplit = true };
 

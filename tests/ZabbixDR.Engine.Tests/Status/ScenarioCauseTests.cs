@@ -217,7 +217,7 @@ public sealed class ScenarioCauseTests
     [InlineData("zbx-siteA", "zabbix_server", "The Zabbix server on zbx-siteA hangs", "CONT zabbix-server")]
     [InlineData(A, "postgres", "PostgreSQL on pg-siteA hangs", "CONT patroni")]
     [InlineData(B, "patroni", "Patroni on pg-siteB hangs", "KILL patroni")]
-    public void A_suspended_process_goes_on_unless_another_server_leads(
+    public void A_suspended_process_continues_unless_another_server_leads(
         string node, string process, string title, string signal)
     {
         var scenario = JudgeScenario.Of(

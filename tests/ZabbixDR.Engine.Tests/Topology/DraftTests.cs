@@ -168,7 +168,8 @@ public sealed class DraftTests
         "PlaceholderInvalid",
         "BACKUP_S3_REGION for pgbackrest.repository.region failed: it is missing")]
     [InlineData("DNS_TTL", "canary", "PlaceholderInvalid", "not a whole number above 0")]
-    public void A_wrong_name_or_value_is_told_and_the_value_is_not(string name, string value, string id, string told)
+    public void A_wrong_name_or_value_is_reported_and_the_value_is_not(
+        string name, string value, string id, string told)
     {
         var error = Assert.Throws<DrException>(() => PlaceholderDraft.Make(
             File, "prod", new AccessSettings(), new Dictionary<string, string>(S3) { [name] = value }));

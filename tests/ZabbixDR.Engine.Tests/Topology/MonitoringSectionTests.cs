@@ -11,7 +11,7 @@ public sealed class MonitoringSectionTests
     [InlineData("port: 10052", "caFile: a, certFile: b, keyFile: c", "error: monitoring.zabbix has a pre-shared key")]
     [InlineData("vault:heartbeat", "https://example.org/hush", "error: heartbeat must be the location of the secret")]
     [InlineData("name: zabbix-prod", "name: Zabbix Production", "warning: name cannot be a part of a systemd unit")]
-    public void What_would_fail_later_is_told_when_the_file_is_read(string right, string wrong, string told)
+    public void What_would_fail_later_is_reported_when_the_file_is_read(string right, string wrong, string told)
     {
         var text = TopologySamples.Whole.Replace(right, wrong, StringComparison.Ordinal);
 

@@ -334,7 +334,7 @@ public sealed class TopologyReaderTests
     [InlineData("[/etc/zabbix/web]", "[zabbix/web]", "error: zabbix/web must be an absolute path")]
     [InlineData(
         "[/etc/zabbix/web]", "[/etc/zabbix/]", "error: /etc/zabbix/ must be an absolute path without a trailing slash")]
-    public void An_error_is_told_with_its_place_and_what_to_write(string right, string wrong, string told)
+    public void An_error_is_reported_with_its_place_and_what_to_write(string right, string wrong, string told)
     {
         Assert.Contains(right, Whole, StringComparison.Ordinal);
 
@@ -351,7 +351,7 @@ public sealed class TopologyReaderTests
             && finding.Message.Contains("Set configuration.key", StringComparison.Ordinal));
 
     [Fact]
-    public void A_wrong_value_is_told_once()
+    public void A_wrong_value_is_reported_once()
     {
         var errors = Read(Whole.Replace("version: 1\n", "version: one\n", StringComparison.Ordinal)).Diagnostics
             .Where(IsError);
@@ -398,7 +398,7 @@ public sealed class TopologyReaderTests
         "repository: { type: posix, path: /b, block: true }", "pgbackrest.repository.block needs bundle: true.")]
     [InlineData(
         "repository: { type: posix, path: /b, verifyTls: true }", "pgbackrest.repository.verifyTls is not known.")]
-    public void What_is_wrong_with_a_repository_is_told(string repository, string message) =>
+    public void What_is_wrong_with_a_repository_is_reported(string repository, string message) =>
         Assert.Contains(
             Read(With(repository)).Diagnostics,
             finding => finding.Message.StartsWith(message, StringComparison.Ordinal));
@@ -443,7 +443,7 @@ public sealed class TopologyReaderTests
         "[frontend]",
         "repository: { type: posix, path: /b, host: backup-1 }",
         "pgbackrest.repository.host must be a node with the role repository, but there is none.")]
-    public void A_host_that_is_none_or_is_not_clear_is_told(
+    public void An_unknown_or_ambiguous_host_is_reported(
         string roles, string others, string repository, string message)
     {
         var text = With(repository);
@@ -649,7 +649,7 @@ public sealed class TopologyReaderTests
     }
 
     [Fact]
-    public void Wrong_names_by_the_ten_thousand_are_counted_and_not_all_told()
+    public void Wrong_names_by_the_ten_thousand_are_counted_and_not_all_reported()
     {
         var many = new StringBuilder("version: 1\nname: n\naccess: {}\nsites:\n");
         for (var site = 0; site < 25_000; site++)
@@ -696,7 +696,7 @@ public sealed class TopologyReaderTests
     [InlineData("/dev/zero")]
     [InlineData("a\0b")]
     [InlineData("")]
-    public void A_path_that_cannot_be_read_is_told_with_the_path(string path)
+    public void A_path_that_cannot_be_read_is_reported_with_the_path(string path)
     {
         var error = Assert.Throws<DrException>(() => TopologyReader.Read(path));
 

@@ -38,7 +38,7 @@ public sealed class TypingTests
     [InlineData("name: here", "name: @here", "cannot begin with '@'")]
     [InlineData("1d6h", "1M", "M can mean minutes or months")]
     [InlineData("A: {}", "A: {}, New York: {}", "Try New_York.")]
-    public void A_mistake_is_told_with_its_place_and_cause(string right, string wrong, string said)
+    public void A_mistake_is_reported_with_its_place_and_cause(string right, string wrong, string said)
     {
         var read = TopologyReader.Parse("/x.yaml", Text.Replace(right, wrong, StringComparison.Ordinal));
 

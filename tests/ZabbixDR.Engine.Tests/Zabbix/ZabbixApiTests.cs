@@ -91,7 +91,7 @@ public sealed class ZabbixApiTests
     [Theory]
     [InlineData("Admin")]
     [InlineData(null)]
-    public async Task With_a_standby_the_login_fails_and_the_secret_is_not_told(string? user)
+    public async Task With_a_standby_the_login_fails_and_the_secret_is_not_shown(string? user)
     {
         var failure = await Assert.ThrowsAsync<DrException>(
             () => LogInAsync(new Frontend("\"7.0.22\"", SystemError), new FrontendLogin(user, new Secret("s3cret"))));

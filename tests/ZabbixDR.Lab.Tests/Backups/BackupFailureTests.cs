@@ -9,7 +9,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     private readonly LabPgBackRest _pgBackRest = new(fixture.Lab);
 
     [Fact]
-    public async Task Another_backup_is_told_with_its_process_and_a_lock_that_no_backup_holds_with_its_file()
+    public async Task Another_backup_is_reported_with_its_process_and_a_lock_that_no_backup_holds_with_its_file()
     {
         var leader = await fixture.Lab.LeaderAsync();
         var process = await _pgBackRest.StartAndFreezeAsync(leader);
@@ -53,7 +53,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_pgBackRest_on_the_other_node_is_told_and_can_be_waited_for_in_bounded_time()
+    public async Task A_pgBackRest_on_the_other_node_is_reported_and_can_be_waited_for_in_bounded_time()
     {
         var leader = await fixture.Lab.LeaderAsync();
         var standby = fixture.Lab.Hosts.Single(host => host.Has("postgres") && host.Name != leader).Name;
@@ -189,7 +189,8 @@ public sealed class BackupFailureTests(LabFixture fixture)
     [Trait("Category", "Campaign")]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_repository_that_is_not_there_is_told_and_nothing_is_written_in_its_place(bool emptyMountPoint)
+    public async Task A_repository_that_is_not_there_is_reported_and_nothing_is_written_in_its_place(
+        bool emptyMountPoint)
     {
         var leader = await fixture.Lab.LeaderAsync();
         var repository = fixture.Lab.SharedRepositoryFolder;
@@ -245,7 +246,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     }
 
     [Fact]
-    public async Task A_node_without_pgbackrest_is_told()
+    public async Task A_node_without_pgbackrest_is_reported()
     {
         var leader = await fixture.Lab.LeaderAsync();
         await fixture.Lab.ExecCheckedAsync(leader, "mv", "/usr/bin/pgbackrest", "/usr/bin/pgbackrest.away");
@@ -269,7 +270,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     }
 
     [Fact]
-    public void A_login_user_without_sudo_is_told_so_by_each_node()
+    public void A_login_user_without_sudo_is_reported_for_each_node()
     {
         var topology = fixture.TopologyWith("user: zabbixdr", "user: nosudo");
 
@@ -286,7 +287,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     }
 
     [Fact]
-    public async Task A_passphrase_that_is_not_the_repositorys_is_told()
+    public async Task A_passphrase_that_is_not_the_repositorys_is_reported()
     {
         var leader = await fixture.Lab.LeaderAsync();
         await using var amended = await _pgBackRest.AmendAsync(
@@ -307,7 +308,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     // pgBackRest's own patience is most of it.
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_silent_object_store_is_told_in_time_and_does_not_hide_the_other_repository()
+    public async Task A_silent_object_store_is_reported_in_time_and_does_not_hide_the_other_repository()
     {
         var leader = await fixture.Lab.LeaderAsync();
         const string listener = "import socket, time; "
@@ -342,7 +343,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     }
 
     [Fact]
-    public async Task A_repository_that_holds_another_database_cluster_is_told_beside_the_sets_of_the_right_one()
+    public async Task A_repository_that_holds_another_database_cluster_is_reported_beside_the_sets_of_the_right_one()
     {
         var leader = await fixture.Lab.LeaderAsync();
         var expected = await _pgBackRest.LabelsAsync(leader);
@@ -375,7 +376,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_repository_that_fills_up_is_told_and_the_sets_before_it_stay()
+    public async Task A_repository_that_fills_up_is_reported_and_the_sets_before_it_stay()
     {
         var leader = await fixture.Lab.LeaderAsync();
         const string sets = "/mnt/backup/pgbackrest/backup/zabbix-cluster";
@@ -436,7 +437,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task Old_sets_that_cannot_be_expired_are_told_with_the_new_one_that_was_made()
+    public async Task Old_sets_that_cannot_be_expired_are_reported_with_the_new_one_that_was_made()
     {
         var leader = await fixture.Lab.LeaderAsync();
         var oldest = (await _pgBackRest.LabelsAsync(leader))[0];
@@ -467,7 +468,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     [Fact]
     [Trait("Category", "Campaign")]
     [Trait(TestRun.GenerationTrait, "plain")]
-    public async Task A_database_with_a_damaged_page_gives_an_error_that_names_the_file_and_the_last_sound_set_stays()
+    public async Task A_database_with_a_damaged_page_gives_an_error_that_names_the_file_and_the_last_valid_set_stays()
     {
         var leader = await fixture.Lab.LeaderAsync();
         var sound = Assert.Single(

@@ -166,7 +166,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
 
     [PowerShellFact]
     [Trait("Category", "Campaign")]
-    public async Task A_recovery_to_an_archived_target_goes_on_while_archiving_fails()
+    public async Task A_recovery_to_an_archived_target_continues_while_archiving_fails()
     {
         await ConnectAsync(Lab.TopologyFile);
         var said = "";

@@ -48,7 +48,7 @@ public sealed class MajorUpgradeTests(LabFixture fixture, ITestOutputHelper outp
     }
 
     [ProgramFact("micromamba", "pwsh")]
-    public async Task A_cluster_goes_back_to_a_kept_backup_of_the_old_version()
+    public async Task A_cluster_is_rolled_back_to_a_kept_backup_of_the_old_version()
     {
         string[] keep = ["    diff: 3\n", "    diff: 3\n    keep: true\n"];
         await ConnectAsync(Fixture.TopologyWith(keep));

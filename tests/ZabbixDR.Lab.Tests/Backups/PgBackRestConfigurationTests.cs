@@ -148,7 +148,7 @@ public sealed class PgBackRestConfigurationTests(LabFixture fixture)
     }
 
     [Fact]
-    public async Task What_drifted_is_told_by_node_and_option_and_no_secret_is_shown()
+    public async Task What_drifted_is_reported_by_node_and_option_and_no_secret_is_shown()
     {
         await using var kept = await NodeFileKept.OfAsync(fixture.Lab, Configuration, "pg-siteB");
         Assert.All(

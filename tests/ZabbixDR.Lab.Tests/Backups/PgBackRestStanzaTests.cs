@@ -30,7 +30,7 @@ public sealed class PgBackRestStanzaTests(LabFixture fixture)
     }
 
     [Fact]
-    public async Task Looked_at_it_is_the_same_and_no_segment_is_switched()
+    public async Task When_only_inspected_it_is_the_same_and_no_segment_is_switched()
     {
         var leader = await fixture.Lab.LeaderAsync();
 
@@ -52,7 +52,8 @@ public sealed class PgBackRestStanzaTests(LabFixture fixture)
     [InlineData("s/^pg1-path=.*/pg1-path=\\/srv\\/elsewhere/", "DataDirectoryDiffers", ErrorCategory.InvalidOperation)]
     [InlineData("s/^pg1-port=.*/pg1-port=5999/", "PortDiffers", ErrorCategory.InvalidOperation)]
     [InlineData("s/^repo1-path=.*/repo1-path=\\/srv\\/empty/", "WalElsewhere", ErrorCategory.InvalidData)]
-    public async Task Looked_at_it_tells_what_check_would_fail_of(string amendment, string id, ErrorCategory category)
+    public async Task When_only_inspected_it_reports_why_the_check_would_fail(
+        string amendment, string id, ErrorCategory category)
     {
         var leader = await fixture.Lab.LeaderAsync();
         await fixture.Lab.ExecCheckedAsync(
@@ -72,7 +73,7 @@ public sealed class PgBackRestStanzaTests(LabFixture fixture)
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task Where_there_is_no_stanza_or_archiving_stands_still_that_is_told()
+    public async Task Where_there_is_no_stanza_or_archiving_stands_still_that_is_reported()
     {
         var leader = await fixture.Lab.LeaderAsync();
         await fixture.Lab.ExecCheckedAsync(
@@ -129,7 +130,7 @@ public sealed class PgBackRestStanzaTests(LabFixture fixture)
         "FileAccessRefused",
         ErrorCategory.PermissionDenied,
         "/srv/no-such-place")]
-    public async Task What_the_configuration_has_wrong_is_told(
+    public async Task What_the_configuration_has_wrong_is_reported(
         string amendment, string id, ErrorCategory category, string told)
     {
         var leader = await fixture.Lab.LeaderAsync();

@@ -106,7 +106,7 @@ public sealed class RepositoryHostTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task One_that_lets_nobody_in_is_named_and_an_unknown_repository_is_refused_before_any_question()
+    public async Task One_that_lets_nobody_in_is_named_and_an_unknown_repository_is_refused_before_any_prompt()
     {
         await RunAsync(Host, $"mv /home/{User}/.ssh/authorized_keys /home/{User}/.ssh/away");
 

@@ -9,7 +9,7 @@ public sealed class RepositoryMountTests(LabFixture fixture)
     private static readonly string[] s_hosts = ["pg-siteA", "pg-siteB"];
 
     [Fact]
-    public async Task A_repository_is_mounted_by_its_line_of_fstab_owned_and_proven_once_and_undone()
+    public async Task A_repository_is_mounted_by_its_line_of_fstab_owned_and_verified_once_and_undone()
     {
         var topology = With(
             "{ type: posix, path: /backup/second/pgbackrest, mount: /backup/second, device: tmpfs, fileSystem: tmpfs, "
@@ -126,7 +126,7 @@ public sealed class RepositoryMountTests(LabFixture fixture)
         "{ type: posix, path: /tmp/second, mount: /tmp, device: /dev/sdz, fileSystem: xfs }",
         "RepositoryMountDiffers",
         "the topology expects xfs")]
-    public async Task What_cannot_be_mounted_is_told_and_the_node_is_as_it_was(
+    public async Task What_cannot_be_mounted_is_reported_and_the_node_is_as_it_was(
         string repository, string id, string said)
     {
         await fixture.Lab.ExecCheckedAsync(
@@ -155,7 +155,7 @@ public sealed class RepositoryMountTests(LabFixture fixture)
     }
 
     [Fact]
-    public void A_topology_whose_repositories_nobody_mounts_is_told() =>
+    public void A_topology_whose_repositories_nobody_mounts_is_reported() =>
         Assert.StartsWith(
             "NothingToMount,",
             fixture.Session.Run("Mount-PgBackRestRepository -Confirm:$false").SingleError.FullyQualifiedErrorId,

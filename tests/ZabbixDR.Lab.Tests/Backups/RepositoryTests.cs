@@ -129,7 +129,7 @@ public sealed class RepositoryTests(LabFixture fixture, RepositoryCopy copy) : I
     }
 
     [Fact]
-    public async Task Another_passphrase_is_told_and_nothing_is_called_well()
+    public async Task Another_passphrase_is_reported_and_nothing_passes()
     {
         await copy.RenewAsync("sed -i 's/^repo1-cipher-pass=.*/repo1-cipher-pass=wrong/' ../pgbackrest.conf");
 
@@ -141,7 +141,7 @@ public sealed class RepositoryTests(LabFixture fixture, RepositoryCopy copy) : I
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task WAL_that_waits_on_the_primary_is_told_as_late()
+    public async Task WAL_that_waits_on_the_primary_is_reported_as_late()
     {
         var folder = Path.Combine(fixture.Lab.SharedRepositoryFolder, "archive", "zabbix-cluster", "archive.info");
         await fixture.Lab.ExecCheckedAsync(

@@ -48,7 +48,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
         "mount --bind /mnt/backup /mnt/backup; mount -o remount,bind,ro /mnt/backup",
         "umount /mnt/backup",
         "storage.read-only")]
-    public async Task A_storage_that_is_broken_is_told(string broken, string mended, string id)
+    public async Task A_storage_that_is_broken_is_reported(string broken, string mended, string id)
     {
         var leader = await fixture.Lab.LeaderAsync();
         await fixture.Lab.ExecCheckedAsync(leader, "sh", "-ec", broken);
@@ -89,7 +89,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
     [Theory]
     [InlineData("    mount: /mnt", "storage.not-mounted")]
     [InlineData("    mount: /mnt/backup\n    fileSystem: tmpfs", "storage.mount-differs")]
-    public void A_mount_that_is_not_as_the_topology_means_it_is_told(string mount, string id)
+    public void A_mount_that_is_not_as_the_topology_means_it_is_reported(string mount, string id)
     {
         var topology = fixture.TopologyWith("path: /mnt/backup/pgbackrest", $"path: /mnt/backup/pgbackrest\n{mount}");
 
@@ -101,7 +101,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
     [Theory]
     [InlineData("10.77.1.31", "storage.server-silent", "refused")]
     [InlineData("no-such-server.lab", "storage.server-unknown", "cannot resolve")]
-    public void A_file_server_that_does_not_answer_is_told(string server, string id, string said)
+    public void A_file_server_that_does_not_answer_is_reported(string server, string id, string said)
     {
         var topology = fixture.TopologyWith(
             "    type: posix\n    path: /mnt/backup/pgbackrest\n",
@@ -115,7 +115,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
 
     [ProgramFact("micromamba")]
     [Trait("Category", "Campaign")]
-    public async Task What_a_store_has_against_a_node_is_told_by_its_cause()
+    public async Task What_a_store_has_against_a_node_is_reported_by_its_cause()
     {
         await using var kept = await NodeFileKept.OfAsync(fixture.Lab, Configuration, "pg-siteA", "pg-siteB");
         await fixture.Lab.StartS3Async();
@@ -164,7 +164,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
     [InlineData("/^pg1-socket-path=/d; /^pg1-path=/a pg1-socket-path=/tmp", "stanza.socket-differs")]
     [InlineData("s/^.zabbix-cluster.$/[another]/", "stanza.section-missing")]
     [InlineData("s/^\\(repo1-cipher-pass=\\).*/\\1quite-another/", "stanza.passphrase-wrong")]
-    public async Task What_is_wrong_with_the_configuration_is_told(string amendment, string id)
+    public async Task What_is_wrong_with_the_configuration_is_reported(string amendment, string id)
     {
         var leader = await fixture.Lab.LeaderAsync();
         await using var amended = await _pgBackRest.AmendAsync(leader, amendment);
@@ -210,7 +210,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
     }
 
     [Fact]
-    public async Task A_command_that_ALTER_SYSTEM_fixed_otherwise_is_told_as_such()
+    public async Task A_command_that_ALTER_SYSTEM_fixed_otherwise_is_reported_as_such()
     {
         var leader = await fixture.Lab.LeaderAsync();
 
@@ -254,7 +254,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
 
     [ProgramFact("micromamba")]
     [Trait("Category", "Campaign")]
-    public async Task A_clock_that_is_far_from_the_stores_is_told()
+    public async Task A_clock_that_is_far_from_the_stores_is_reported()
     {
         await using var kept = await NodeFileKept.OfAsync(fixture.Lab, Configuration, "pg-siteA", "pg-siteB");
         await fixture.Lab.StartS3Async();
@@ -283,7 +283,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task An_archiver_that_is_off_or_has_another_command_is_told()
+    public async Task An_archiver_that_is_off_or_has_another_command_is_reported()
     {
         const string Lab =
             """{"postgresql":{"parameters":{"archive_mode":"on","archive_command":"pgbackrest --stanza=zabbix-cluster archive-push %p"}}}""";

@@ -6,7 +6,7 @@ namespace ZabbixDR.Lab.Tests;
 public sealed class NodeReadinessTests(LabFixture fixture)
 {
     [Fact]
-    public async Task Every_node_of_a_sound_deployment_passes_with_what_the_host_itself_says()
+    public async Task Every_node_of_a_healthy_deployment_passes_with_what_the_host_itself_says()
     {
         var checks = Test("Test-DrNode");
 
@@ -32,7 +32,7 @@ public sealed class NodeReadinessTests(LabFixture fixture)
     }
 
     [Fact]
-    public async Task A_clock_that_goes_wrong_is_told_with_how_far()
+    public async Task A_wrong_clock_is_reported_with_its_offset()
     {
         // The hosts of the lab share one kernel, and so one clock: faketime turns it back for every program of
         // who logs in from now on.
@@ -85,7 +85,7 @@ public sealed class NodeReadinessTests(LabFixture fixture)
     }
 
     [Fact]
-    public void Rights_that_are_missing_are_told_with_the_way_to_them()
+    public void Missing_privileges_are_reported_with_the_way_to_grant_them()
     {
         var checks = Test(
             "param($t) Test-DrNode pg-siteA -Topology $t", fixture.TopologyWith("user: zabbixdr", "user: nosudo"));
@@ -98,7 +98,7 @@ public sealed class NodeReadinessTests(LabFixture fixture)
     }
 
     [Fact]
-    public void Two_names_for_one_machine_and_a_node_that_cannot_be_reached_are_told_apart()
+    public void Two_names_for_one_machine_and_a_node_that_cannot_be_reached_are_distinguished()
     {
         var topology = fixture.TopologyWith(
             "address: 10.77.2.12",
@@ -122,7 +122,7 @@ public sealed class NodeReadinessTests(LabFixture fixture)
     }
 
     [Fact]
-    public async Task Too_little_room_is_told_with_what_there_is()
+    public async Task Too_little_disk_space_is_reported_with_what_there_is()
     {
         var df = (await fixture.Lab.ExecCheckedAsync(
             "pg-siteA", "df", "-B1", "--output=size,avail", "/mnt/backup/pgbackrest")).Output

@@ -17,7 +17,7 @@ public sealed class PoolerTests(LabFixture fixture) : IAsyncLifetime
     public Task DisposeAsync() => Lab.ResetAsync();
 
     [Fact]
-    public async Task The_files_of_the_pooler_on_a_standby_are_judged_as_PgBouncer_uses_them()
+    public async Task The_files_of_the_pooler_on_a_standby_are_evaluated_as_PgBouncer_uses_them()
     {
         await OnStandbyAsync($"""
             printf '%s\n' 'auth_type = hba' "auth_hba_file = $PWD/hba.conf" >>pgbouncer.ini

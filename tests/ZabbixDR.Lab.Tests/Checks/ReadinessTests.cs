@@ -251,7 +251,7 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    public void A_snapshot_must_exist_be_young_and_be_sound()
+    public void A_snapshot_must_exist_be_young_and_be_valid()
     {
         var topology = fixture.TopologyWith("directory: etcd-snapshots", $"directory: {_folder.FullName}");
 
@@ -324,7 +324,7 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    public async Task Failsafe_mode_is_judged_as_patronictl_shows_it()
+    public async Task Failsafe_mode_is_evaluated_as_patronictl_shows_it()
     {
         var before = await FailsafeAsync();
         try

@@ -46,7 +46,7 @@ public sealed class TopologyComparisonTests(LabFixture fixture)
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_service_that_is_down_and_a_file_that_is_gone_are_told_of_their_node_alone()
+    public async Task A_service_that_is_down_and_a_file_that_is_gone_are_reported_of_their_node_alone()
     {
         // Some packages bring an example as the second one.
         const string Files = "/etc/pgbackrest/pgbackrest.conf /etc/pgbackrest.conf";

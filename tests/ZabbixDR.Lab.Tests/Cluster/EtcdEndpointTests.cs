@@ -189,7 +189,7 @@ public sealed class EtcdEndpointTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    public void A_client_certificate_of_another_authority_is_named_as_refused()
+    public void A_client_certificate_of_another_CA_is_named_as_refused()
     {
         WriteStranger();
         var topology = fixture.TopologyWith(
@@ -198,7 +198,7 @@ public sealed class EtcdEndpointTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    public void A_server_certificate_that_the_authority_has_not_signed_is_refused()
+    public void A_server_certificate_that_the_CA_has_not_signed_is_refused()
     {
         WriteStranger();
         var topology = fixture.TopologyWith("caFile: etcd/ca.crt", "caFile: stranger.crt");

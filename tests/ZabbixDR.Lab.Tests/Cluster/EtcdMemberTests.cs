@@ -51,7 +51,7 @@ public sealed class EtcdMemberTests(LabFixture fixture)
     }
 
     [Fact]
-    public void A_node_that_is_no_member_is_told_and_not_invented()
+    public void A_node_that_is_no_member_is_reported_and_not_invented()
     {
         var topology = fixture.TopologyWith(
             "  pg-siteA:\n",
@@ -95,7 +95,7 @@ public sealed class EtcdMemberTests(LabFixture fixture)
     }
 
     [Fact]
-    public void Where_none_answers_each_is_told_with_its_reason()
+    public void Where_none_answers_each_is_reported_with_its_reason()
     {
         var topology = fixture.TopologyWith("etcd:\n  via:", "etcd:\n  clientPort: 2378\n  via:");
 

@@ -117,7 +117,7 @@ public sealed class EtcdMembershipTests(LabFixture fixture)
     }
 
     [Fact]
-    public void A_member_that_is_one_already_or_is_none_is_told()
+    public void An_existing_or_unknown_member_is_reported()
     {
         AssertError(
             fixture.Session.Run("Add-EtcdMember etcd-3 -Confirm:$false").SingleError,

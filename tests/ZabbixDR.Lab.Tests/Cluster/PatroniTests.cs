@@ -64,7 +64,7 @@ public sealed class PatroniTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_member_is_found_by_its_name_and_an_unknown_one_is_told()
+    public async Task A_member_is_found_by_its_name_and_an_unknown_one_is_reported()
     {
         var leader = await fixture.Lab.LeaderAsync();
 

@@ -7,7 +7,7 @@ namespace ZabbixDR.Lab.Tests;
 public sealed class PgStatusTests(LabFixture fixture)
 {
     [Fact]
-    public async Task An_archiver_that_fails_is_told_with_what_waits_and_after_it_has_recovered_the_failure_is_history()
+    public async Task A_failing_archiver_is_reported_with_what_waits_and_after_it_has_recovered_the_failure_is_history()
     {
         var leader = await fixture.Lab.LeaderAsync();
         var archiving = (await fixture.Lab.QueryAsync(leader, "postgres", "SHOW archive_command")).Trim();

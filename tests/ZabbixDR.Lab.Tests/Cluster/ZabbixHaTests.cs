@@ -93,7 +93,7 @@ public sealed class ZabbixHaTests(LabFixture fixture)
     }
 
     [Fact]
-    public async Task A_login_user_without_sudo_is_told_on_which_node_and_what_rule_it_needs()
+    public async Task A_login_user_without_sudo_is_reported_with_the_node_and_the_rule_that_it_needs()
     {
         var error = fixture.Session.Run(
             "param($t) Get-ZabbixHaNode -Topology $t",
@@ -118,7 +118,7 @@ public sealed class ZabbixHaTests(LabFixture fixture)
     }
 
     [Fact]
-    public void A_database_that_is_not_Zabbixs_is_told_apart_from_one_without_nodes()
+    public void A_database_that_is_not_Zabbixs_is_distinguished_from_one_without_nodes()
     {
         var error = fixture.Session.Run(
             "param($t) Get-ZabbixHaNode -Topology $t",

@@ -149,7 +149,7 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_node_whose_sshd_hangs_while_it_is_read_is_given_up()
+    public async Task A_node_whose_sshd_hangs_while_it_is_read_is_abandoned()
     {
         await ShellAsync(Host, $"truncate -s 20G {BigFile}");
         try

@@ -17,7 +17,7 @@ public sealed class AlertTests(LabFixture fixture)
     private TwoSiteLab Lab => fixture.Lab;
 
     [PowerShellFact]
-    public async Task A_damaged_backup_silence_and_the_end_of_Zabbix_are_all_told()
+    public async Task A_damaged_backup_silence_and_the_end_of_Zabbix_are_all_reported()
     {
         var sets = Path.Combine(Lab.SharedRepositoryFolder, "backup");
         var file = Directory.EnumerateFiles(sets, "pg_control*", SearchOption.AllDirectories).First();

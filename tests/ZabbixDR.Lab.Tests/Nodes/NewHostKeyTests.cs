@@ -17,7 +17,7 @@ public sealed class NewHostKeyTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    public async Task New_keys_of_all_hosts_are_recorded_told_and_trusted_by_ssh()
+    public async Task New_keys_of_all_hosts_are_recorded_reported_and_trusted_by_ssh()
     {
         using var session = Connect("-AcceptNewHostKey");
 

@@ -47,7 +47,7 @@ public sealed class NodeTests(LabFixture fixture)
     }
 
     [Fact]
-    public async Task A_connection_that_breaks_under_a_command_that_only_looks_is_made_anew()
+    public async Task A_connection_that_breaks_under_a_read_only_command_is_opened_again()
     {
         var leader = await fixture.Lab.LeaderAsync();
         const string program = "/usr/bin/pgbackrest";
@@ -71,7 +71,7 @@ public sealed class NodeTests(LabFixture fixture)
     }
 
     [Fact]
-    public async Task A_node_whose_sshd_hangs_is_told_by_its_limit()
+    public async Task A_node_whose_sshd_hangs_is_reported_by_its_limit()
     {
         var topology = fixture.TopologyWith("user: zabbixdr", "user: zabbixdr\n  connectTimeout: 3");
         await fixture.Lab.HangAsync("zbx-siteA");

@@ -57,7 +57,7 @@ public sealed class VaultTests : IDisposable
         "Get-Secret says: The secret etcd-root was not found")]
     [InlineData("@{ a = 1 }", "SecretVaultUnfit", "no text")]
     [InlineData("", "SecretVaultUnfit", "no text")]
-    public void What_is_wrong_with_a_vault_is_told_with_the_way_out(string? body, string id, string text)
+    public void What_is_wrong_with_a_vault_is_reported_with_the_way_out(string? body, string id, string text)
     {
         if (body is not null)
         {

@@ -13,7 +13,7 @@ public sealed class SingleServerYearsTests(LabFixture fixture) : SingleServerReb
     [ProgramFact("micromamba")]
     [Trait("Category", "Campaign")]
     [Trait(TestMethod.MinutesTrait, "10")]
-    public async Task A_kept_backup_outlives_a_major_upgrade_and_the_server_goes_back_to_it()
+    public async Task A_kept_backup_outlives_a_major_upgrade_and_the_server_is_rolled_back_to_it()
     {
         var (kept, rows) = await KeepBackupAsync();
         var oldTopology = await File.ReadAllTextAsync(TopologyFile);

@@ -36,7 +36,7 @@ public sealed class RightsTests(LabFixture fixture, WatcherRights rights) : ICla
     }
 
     [Fact]
-    public async Task With_observe_alone_every_command_that_looks_does_its_work()
+    public async Task With_observe_alone_every_read_only_command_does_its_work()
     {
         // As a run of another management host leaves it on a node.
         const string Journal =

@@ -181,7 +181,7 @@ public sealed class NewTopologyTests : IDisposable
     }
 
     [Fact]
-    public async Task An_etcd_that_cannot_be_asked_is_told_and_its_names_are_guessed()
+    public async Task An_etcd_that_cannot_be_asked_is_reported_and_its_names_are_guessed()
     {
         await _fixture.Lab.ExecCheckedAsync("pg-siteA", "mv", "/usr/bin/curl", "/usr/bin/curl.away");
         try

@@ -69,7 +69,7 @@ public sealed class SingleServerHistoryTests(LabFixture fixture) : SingleServerR
     [InlineData(0, false, "")]
     [InlineData(6, false, "-InPlace")]
     [InlineData(6, true, "")]
-    public async Task A_reverted_server_is_told_that_the_archive_has_other_data_and_gets_it_back(
+    public async Task A_reverted_server_gets_the_report_that_the_archive_has_other_data_and_gets_it_back(
         int segments, bool isStopped, string options)
     {
         await BeginAsync();

@@ -260,7 +260,7 @@ public sealed class EtcdCopyTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_revision_that_goes_back_is_told()
+    public async Task A_revision_that_decreases_is_reported()
     {
         // Put back to its saved state the cluster is as after a restore; Patroni writes far fewer in the meantime.
         await _fixture.Lab.ExecCheckedAsync(

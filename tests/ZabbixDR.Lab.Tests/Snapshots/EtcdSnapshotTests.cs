@@ -105,7 +105,7 @@ public sealed class EtcdSnapshotTests : IDisposable
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_member_killed_in_the_middle_is_told_and_nothing_is_left()
+    public async Task A_member_killed_in_the_middle_is_reported_and_nothing_is_left()
     {
         await using var slow = await SlowEtcdAsync();
         var saving = Task.Run(
@@ -149,7 +149,7 @@ public sealed class EtcdSnapshotTests : IDisposable
     }
 
     [Fact]
-    public async Task A_full_disk_is_told_with_what_is_needed_and_what_is_free()
+    public async Task A_full_disk_is_reported_with_what_is_needed_and_what_is_free()
     {
         var small = Directory.CreateDirectory(Path.Combine(_folder, "small")).FullName;
         await RunAsync("mount", "-t", "tmpfs", "-o", "size=16k", "zabbixdr-test", small);
@@ -170,7 +170,7 @@ public sealed class EtcdSnapshotTests : IDisposable
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_disk_that_fills_in_the_middle_is_told_and_nothing_is_left()
+    public async Task A_disk_that_fills_in_the_middle_is_reported_and_nothing_is_left()
     {
         var small = Directory.CreateDirectory(Path.Combine(_folder, "small")).FullName;
         await RunAsync("mount", "-t", "tmpfs", "-o", "size=16m", "zabbixdr-test", small);
@@ -206,7 +206,7 @@ public sealed class EtcdSnapshotTests : IDisposable
     }
 
     [Fact]
-    public void Files_that_must_not_be_restored_from_are_told_apart()
+    public void Files_that_must_not_be_restored_from_are_recognised()
     {
         var bytes = File.ReadAllBytes(Save().Path);
         var flipped = bytes.ToArray();

@@ -13,7 +13,7 @@ public sealed class QuestionTests
     private static readonly string[] s_essentials = ["Does:", "Loses:", "Keeps:", "Downtime:", "Rollback:"];
 
     [Fact]
-    public void The_question_of_every_recovery_has_the_essentials_on_one_screen()
+    public void The_prompt_of_every_recovery_has_the_essentials_on_one_screen()
     {
         using var session = TestCmdlets.Open();
         var plans = Directory.GetFiles(s_plans);

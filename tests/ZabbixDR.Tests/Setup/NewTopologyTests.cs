@@ -5,7 +5,7 @@ namespace ZabbixDR.Tests.Setup;
 public sealed class NewTopologyTests
 {
     [Fact]
-    public void A_script_that_does_not_say_where_the_deployment_is_is_told_what_to_type()
+    public void A_script_that_does_not_say_where_the_deployment_is_gets_advice_on_what_to_type()
     {
         using var session = ModuleSession.Open();
 

@@ -54,7 +54,7 @@ public sealed class ViewTests
 
     // Widths that PowerShell takes from the first objects cut the later ones; a column that does not fit is left out.
     [Fact]
-    public void A_table_has_fixed_widths_and_leaves_room_for_its_text_at_80_columns()
+    public void A_table_has_fixed_widths_and_leaves_space_for_its_text_at_80_columns()
     {
         foreach (var table in s_format.Descendants("TableControl"))
         {

@@ -27,7 +27,7 @@ public sealed class NodeFilesTests(EngineLabFixture fixture) : IAsyncLifetime
     public Task DisposeAsync() => fixture.ShellAsync(Host, $"umount {Folder}/full; rm -rf {Folder}");
 
     [Fact]
-    public async Task Files_with_odd_names_are_listed_looked_at_read_and_summed()
+    public async Task Files_with_odd_names_are_listed_inspected_read_and_summed()
     {
         string[] names =
         [
@@ -62,7 +62,7 @@ public sealed class NodeFilesTests(EngineLabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Every_kind_is_told()
+    public async Task Every_kind_is_reported()
     {
         await fixture.ShellAsync(Host, $"cd {Folder}; touch f; mkdir d; chmod 1777 d; ln -s /nowhere l; mkfifo o");
 
@@ -156,7 +156,7 @@ public sealed class NodeFilesTests(EngineLabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_cannot_be_written_is_told_and_leaves_nothing_behind()
+    public async Task What_cannot_be_written_is_reported_and_leaves_nothing_behind()
     {
         Assert.Equal("NodeDiskFull", await IdOfAsync(() => WriteAsync($"{Folder}/full/file", new byte[2 * SmallDisk])));
         Assert.Equal("NodeFileMissing", await IdOfAsync(() => WriteAsync($"{Folder}/none/file", [1])));

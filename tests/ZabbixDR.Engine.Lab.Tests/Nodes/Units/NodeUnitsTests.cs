@@ -88,7 +88,7 @@ public sealed class NodeUnitsTests(EngineLabFixture fixture) : IAsyncLifetime
     [InlineData("echo last words; exit 7", UnitState.Exited, 7, null)]
     [InlineData("kill -SEGV $$", UnitState.Killed, null, "SEGV")]
     [InlineData("trap 'exit 3' TERM; sleep 60 & wait", UnitState.TimedOut, 3, null)]
-    public async Task The_end_is_told_as_it_was(string script, UnitState state, int? code, string? signal)
+    public async Task The_end_is_reported_as_it_was(string script, UnitState state, int? code, string? signal)
     {
         await NodeUnits.StartAsync(
             Node,
@@ -178,7 +178,7 @@ public sealed class NodeUnitsTests(EngineLabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_program_or_user_that_does_not_exist_is_told_at_the_start()
+    public async Task A_program_or_user_that_does_not_exist_is_reported_at_the_start()
     {
         var noProgram = await Assert.ThrowsAsync<DrException>(() => StartAsync("no-such-program"));
         Assert.Equal(UnitState.Absent, (await NodeUnits.FindAsync(Node, _name, CancellationToken.None)).State);
@@ -192,7 +192,7 @@ public sealed class NodeUnitsTests(EngineLabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_start_that_was_overtaken_and_forgotten_never_runs_its_program()
+    public async Task A_start_that_was_superseded_and_forgotten_never_runs_its_program()
     {
         // What is left where the connection breaks between the folder and systemd's answer: prepared,
         // and unknown to systemd.

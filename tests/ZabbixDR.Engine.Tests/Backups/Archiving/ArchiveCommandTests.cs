@@ -56,7 +56,7 @@ public sealed class ArchiveCommandTests : IDisposable
     }
 
     [Fact]
-    public void The_question_to_a_repository_has_only_options_that_it_takes() => Assert.Contains(
+    public void The_query_to_a_repository_has_only_options_that_it_takes() => Assert.Contains(
         " /pgbackrest --config=/z --stanza z --repo=$r repo-ls",
         ArchiveCommand.For("/pgbackrest --process-max=4 --config=/z --stanza z --archive-async", "z", [1, 2]),
         StringComparison.Ordinal);

@@ -35,7 +35,7 @@ public sealed class DynamicArchivingTests
     [InlineData("parameters", "/usr/bin/pgbackrest --stanza=main archive-push %p", false)]
     [InlineData("parameters", "cd .", false)]
     [InlineData("parameters", null, false)]
-    public void Another_archiver_is_told_from_a_placeholder(string section, string? command, bool isOther)
+    public void Another_archiver_is_distinguished_from_a_placeholder(string section, string? command, bool isOther)
     {
         var configuration = Complete();
         configuration["postgresql"]![section] = new JsonObject { ["archive_command"] = command };

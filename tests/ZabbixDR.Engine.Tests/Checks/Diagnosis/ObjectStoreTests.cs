@@ -29,7 +29,7 @@ public sealed class ObjectStoreTests
     };
 
     [Fact]
-    public void A_refusal_is_told_by_the_stores_code()
+    public void A_refusal_is_reported_by_the_stores_code()
     {
         var refusal = S3Refusal.Find(UnknownKey)!;
 

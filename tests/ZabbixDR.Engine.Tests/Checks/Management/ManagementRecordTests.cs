@@ -38,7 +38,7 @@ public sealed class ManagementRecordTests
     [Theory]
     [InlineData("etcd.snapshot-age")]
     [InlineData("configuration.age")]
-    public void An_age_is_judged_at_the_time_and_with_the_threshold_of_the_reader(string id)
+    public void An_age_is_evaluated_at_the_time_and_with_the_threshold_of_the_reader(string id)
     {
         var limit = TimeSpan.FromHours(1);
         var hour = new CheckThresholds { SnapshotAge = limit, ConfigurationAge = limit };

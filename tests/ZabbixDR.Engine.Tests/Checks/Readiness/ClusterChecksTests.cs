@@ -72,7 +72,7 @@ public sealed class ClusterChecksTests
     [Theory]
     [InlineData(true, CheckStatus.Pass)]
     [InlineData(false, CheckStatus.Warn)]
-    public void A_database_without_checksums_is_told(bool has, CheckStatus expected)
+    public void A_database_without_checksums_is_reported(bool has, CheckStatus expected)
     {
         var state = s_healthy.Where(A, one => one with { Facts = new(one.Facts.Value! with { HasChecksums = has }) });
 

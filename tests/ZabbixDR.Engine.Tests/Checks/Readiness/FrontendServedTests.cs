@@ -20,7 +20,7 @@ public sealed class FrontendServedTests
     [InlineData("no-php", CheckStatus.Fail, "502")]
     [InlineData("maintenance", CheckStatus.Skipped, "\"Zabbix is under maintenance.\"")]
     [InlineData("access-rule", CheckStatus.Skipped, "403")]
-    public void A_page_is_told_apart_and_quoted(string name, CheckStatus status, string finding)
+    public void A_page_is_recognised_and_quoted(string name, CheckStatus status, string finding)
     {
         var result = Assert.Single(FrontendServed.Of(s_node, Read(name), null));
 

@@ -119,7 +119,7 @@ public sealed class ScheduleChecksTests
     [InlineData(DrScheduleResult.Running, "it failed, and is being retried now", CheckStatus.Pass)]
     [InlineData(DrScheduleResult.Failed, "ERROR: The specified module 'ZabbixDR' was not loaded", CheckStatus.Warn)]
     [InlineData(DrScheduleResult.Failed, "ERROR: Running the hook failed: 1. NotReady: backup.age.", CheckStatus.Warn)]
-    public void The_readiness_job_is_at_fault_only_if_it_may_have_told_nobody(
+    public void The_readiness_job_is_at_fault_only_if_it_may_have_alerted_nobody(
         DrScheduleResult result, string message, CheckStatus status)
     {
         var job = s_done with { Job = DrScheduledJob.Readiness, LastResult = result, Message = message };
@@ -145,7 +145,7 @@ public sealed class ScheduleChecksTests
     }
 
     [Fact]
-    public void The_last_proven_restore_is_told_with_its_set_and_its_duration()
+    public void The_last_verified_restore_is_reported_with_its_set_and_its_duration()
     {
         var limit = TimeSpan.FromDays(8);
         var old = new ProvenRestore("20260301-010000F", "latest", s_now.AddDays(-17), TimeSpan.FromMinutes(9));

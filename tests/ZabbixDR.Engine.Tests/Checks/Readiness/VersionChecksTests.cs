@@ -17,7 +17,7 @@ public sealed class VersionChecksTests
     [InlineData("3.5.19", CheckStatus.Warn)]
     [InlineData("3.5.20", CheckStatus.Pass)]
     [InlineData("3.6.9", CheckStatus.Pass)]
-    public void A_version_that_forgets_promotions_is_told(string version, CheckStatus status) =>
+    public void A_version_that_forgets_promotions_is_reported(string version, CheckStatus status) =>
         Assert.Equal(status, EtcdUpgrade.Evaluate(["3.5.30", version]).Status);
 
     [Theory]
@@ -40,7 +40,7 @@ public sealed class VersionChecksTests
     }
 
     [Fact]
-    public void An_authority_without_keyUsage_is_told_and_a_strict_one_passes()
+    public void A_CA_without_keyUsage_is_reported_and_a_strict_one_passes()
     {
         var key = new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true);
         var constraints = new X509BasicConstraintsExtension(true, false, 0, critical: true);

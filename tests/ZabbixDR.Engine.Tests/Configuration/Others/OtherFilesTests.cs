@@ -160,7 +160,7 @@ public sealed class OtherFilesTests
     [InlineData("/etc/NetworkManager/system-connections/a /etc/crypttab /etc/lvm/lvm.conf /etc/default/grub", true)]
     [InlineData("/etc/pam.d/sshd /etc/sudoers /etc/ssh/sshrc /etc/sssd/sssd.conf /etc/security/access.conf", true)]
     [InlineData("/etc/postfix/main.cf /etc/init.d/own /etc/ld.so.conf.d/oracle.conf /opt/app/passwd", false)]
-    public void The_files_of_identity_network_disks_and_logins_are_told_apart(string paths, bool expected) =>
+    public void The_files_of_identity_network_disks_and_logins_are_distinguished(string paths, bool expected) =>
         Assert.All(paths.Split(' '), path => Assert.Equal(
             expected, OtherFiles.IsOfHost(new(path, ManifestEntryType.File, 0, "", "", "", 0, 0, default, "", null))));
 

@@ -193,7 +193,7 @@ public sealed class PackageListTests : IDisposable
     }
 
     [Fact]
-    public void A_new_host_is_told_only_of_what_it_lacks()
+    public void Only_what_a_new_host_lacks_is_reported()
     {
         var old = ListOf(Facts("nginx 1 amd64", "msmtp 1 amd64") with
         {

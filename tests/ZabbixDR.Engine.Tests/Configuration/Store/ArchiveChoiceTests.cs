@@ -125,7 +125,7 @@ public sealed class ArchiveChoiceTests
     }
 
     [RootFact]
-    public async Task A_lost_main_file_is_told_at_each_backup_and_no_other_file()
+    public async Task A_lost_main_file_is_reported_at_each_backup_and_no_other_file()
     {
         await using var here = new LocalConfiguration();
         var (main, archives) = WithMainFile(here);

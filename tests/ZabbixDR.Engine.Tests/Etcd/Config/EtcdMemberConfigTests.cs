@@ -144,7 +144,7 @@ public sealed class EtcdMemberConfigTests
     [InlineData("name: etcd-2", "EtcdConfigIncomplete", "does not set data-dir")]
     [InlineData("force-new-cluster: true", "EtcdConfigUnsupported", "each start removes")]
     [InlineData(null, "EtcdConfigFileUnreadable", "there is no such file")]
-    public async Task A_file_that_does_not_do_is_told_and_not_quoted(string? settings, string id, string said)
+    public async Task An_unusable_file_is_reported_and_not_quoted(string? settings, string id, string said)
     {
         (string, string)[] files = settings is null ? [] : [(File, settings)];
         var error = await Assert.ThrowsAsync<DrException>(

@@ -38,7 +38,7 @@ public sealed class KeyFoldersTests
     }
 
     [Fact]
-    public void Any_number_of_folders_of_any_length_takes_no_more_room_than_some()
+    public void Any_number_of_folders_of_any_length_takes_no_more_space_than_some()
     {
         for (var number = 0; number < 10_000; number++)
         {

@@ -43,7 +43,7 @@ public sealed class SnapshotFileTests : IDisposable
     }
 
     [Fact]
-    public async Task What_Patroni_and_the_users_left_in_it_is_told()
+    public async Task What_Patroni_and_the_users_left_in_it_is_reported()
     {
         var check = await SnapshotFile.CheckAsync(Recording.Path("auth.db"), CancellationToken.None);
 
@@ -131,7 +131,7 @@ public sealed class SnapshotFileTests : IDisposable
     }
 
     [Fact]
-    public void A_database_without_its_checksum_is_told_from_a_damaged_one()
+    public void A_database_without_its_checksum_is_distinguished_from_a_damaged_one()
     {
         var check = Check(Recording.Bytes("small.db")[..^ChecksumSize]);
 
@@ -175,7 +175,7 @@ public sealed class SnapshotFileTests : IDisposable
     }
 
     [Fact]
-    public void A_page_that_is_none_of_the_database_is_told_where_it_is_named()
+    public void A_page_that_is_none_of_the_database_is_reported_where_it_is_named()
     {
         var (bytes, branch) = DeepWithItsBranch();
         BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(branch + PageHeaderSize + 8), ulong.MaxValue);
@@ -184,7 +184,7 @@ public sealed class SnapshotFileTests : IDisposable
     }
 
     [Fact]
-    public void An_element_that_reaches_out_of_its_page_is_told()
+    public void An_element_that_reaches_out_of_its_page_is_reported()
     {
         var (bytes, branch) = DeepWithItsBranch();
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(branch + PageHeaderSize), PageSize);
@@ -193,7 +193,7 @@ public sealed class SnapshotFileTests : IDisposable
     }
 
     [Fact]
-    public void Elements_that_share_their_bytes_are_told()
+    public void Elements_that_share_their_bytes_are_reported()
     {
         // So that a small file cannot stand for an endless amount of data.
         var (bytes, branch) = DeepWithItsBranch();
@@ -205,7 +205,7 @@ public sealed class SnapshotFileTests : IDisposable
     }
 
     [Fact]
-    public void A_page_that_reaches_over_the_end_is_told()
+    public void A_page_that_reaches_over_the_end_is_reported()
     {
         var (bytes, branch) = DeepWithItsBranch();
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(branch + 12), uint.MaxValue);
@@ -214,7 +214,7 @@ public sealed class SnapshotFileTests : IDisposable
     }
 
     [Fact]
-    public void Keys_out_of_order_are_told()
+    public void Keys_out_of_order_are_reported()
     {
         var (bytes, branch) = DeepWithItsBranch();
         var key = branch
@@ -226,7 +226,7 @@ public sealed class SnapshotFileTests : IDisposable
     }
 
     [Fact]
-    public void One_damaged_meta_page_is_told_though_the_other_would_do()
+    public void One_damaged_meta_page_is_reported_though_the_other_would_do()
     {
         var bytes = Recording.Bytes("small.db");
         bytes[PageSize + PageHeaderSize + 20] ^= 1;

@@ -81,7 +81,7 @@ public sealed class SnapshotRetentionTests
     }
 
     [Fact]
-    public void Each_place_is_judged_by_itself()
+    public void Each_place_is_evaluated_by_itself()
     {
         var result = Choose(
             [File(1), File(2), File(2, node: "b"), File(3, node: "b"), File(3, EtcdSnapshotStatus.Truncated, "c")],
@@ -96,7 +96,7 @@ public sealed class SnapshotRetentionTests
     }
 
     [Fact]
-    public void Those_that_are_asked_for_go_alone_and_what_is_not_kept_is_told()
+    public void Those_that_are_asked_for_go_alone_and_what_is_not_kept_is_reported()
     {
         var result = Choose([File(1), File(2), File(3)], [File(1), File(3), File(4)], null, null);
         Assert.Equal([3], Ages(result.Removable));

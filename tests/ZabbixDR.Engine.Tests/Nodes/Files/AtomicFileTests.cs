@@ -79,7 +79,7 @@ public sealed class AtomicFileTests : IDisposable
     }
 
     [Fact]
-    public async Task A_folder_that_does_not_exist_is_told_by_the_programs_own_message()
+    public async Task A_folder_that_does_not_exist_is_reported_by_the_programs_own_message()
     {
         var error = await Assert.ThrowsAsync<DrException>(
             () => WriteAsync(Path.Combine(_folder, "none", "file"), new byte[1_000_000], evenIfNotRoot: true));

@@ -28,7 +28,7 @@ public sealed class LocalNodeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_machine_that_is_no_node_is_told_as_that()
+    public async Task A_machine_that_is_no_node_is_reported_as_such()
     {
         var node = LocalNode.Over(new LocalTransport("here", isLinux: false));
 
@@ -103,7 +103,7 @@ public sealed class LocalNodeTests : IAsyncDisposable
     [InlineData("kill -KILL $$", "terminated by signal KILL")]
     [InlineData("kill -TERM $$", "terminated by signal TERM")]
     [InlineData("exit 255", "exit code 255")]
-    public async Task A_signal_is_told_from_an_exit_code(string script, string told)
+    public async Task A_signal_is_distinguished_from_an_exit_code(string script, string told)
     {
         var error = await Assert.ThrowsAsync<DrException>(() => _node.RunAsync(Shell(script), CancellationToken.None));
 

@@ -67,7 +67,7 @@ public sealed class SecretReaderTests : IDisposable
     }
 
     [Fact]
-    public void What_is_not_there_is_told_with_its_place_and_purpose()
+    public void What_is_not_there_is_reported_with_its_place_and_purpose()
     {
         File.WriteAllText(_file, "\nsecond");
         foreach (var (source, name) in new[]

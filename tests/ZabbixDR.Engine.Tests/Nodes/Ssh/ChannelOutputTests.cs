@@ -26,7 +26,7 @@ public sealed class ChannelOutputTests
     }
 
     [Fact]
-    public async Task A_reader_waits_for_what_comes_and_can_be_told_not_to()
+    public async Task A_reader_waits_for_what_comes_and_can_be_cancelled()
     {
         var output = new ChannelOutput();
         using var stop = new CancellationTokenSource();

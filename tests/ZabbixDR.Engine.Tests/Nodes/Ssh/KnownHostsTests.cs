@@ -80,7 +80,7 @@ public sealed class KnownHostsTests
     }
 
     [Fact]
-    public void A_host_that_only_a_certificate_authority_vouches_for_is_refused_with_that_reason()
+    public void A_host_that_only_a_CA_vouches_for_is_refused_with_that_reason()
     {
         var known = Parse("other ssh-ed25519 AAAA", $"@cert-authority * ssh-ed25519 {Ed25519Text}");
         var target = new SshTarget("pg-siteA", "host", 22, "nobody", [], known.Files, TimeSpan.FromSeconds(1));

@@ -67,7 +67,7 @@ public sealed class ObservingProgramTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Questions))]
-    public void A_question_runs_the_command_that_others_send_and_nothing_of_the_environment_reaches_it(string question)
+    public void A_query_runs_the_command_that_others_send_and_nothing_of_the_environment_reaches_it(string question)
     {
         var command = Asked[question];
 

@@ -25,7 +25,7 @@ public sealed class SudoRefusalTests
         "Sorry, user zabbixdr is not allowed to execute '/usr/bin/test -e /etc/x' as root on pg-a.\n", "BecomeRefused")]
     [InlineData("zabbixdr is not in the sudoers file.\n", "BecomeRefused")]
     [InlineData("sudo: test: command not found\n", "ProgramMissing")]
-    public void A_refusal_is_told_as_one(string error, string id)
+    public void A_refusal_is_reported_as_one(string error, string id)
     {
         var end = new ProcessEnd(1, null);
 
@@ -41,7 +41,7 @@ public sealed class SudoRefusalTests
         Assert.False(NodeErrors.IsSudoRefusal(s_test, new ProcessEnd(1, null), error));
 
     [Fact]
-    public void A_sudo_that_wants_a_terminal_is_told_with_the_line_that_changes_it() =>
+    public void A_sudo_that_wants_a_terminal_is_reported_with_the_line_that_changes_it() =>
         Assert.Contains(
             "\"Defaults:zabbixdr !requiretty\"",
             NodeErrors.From(

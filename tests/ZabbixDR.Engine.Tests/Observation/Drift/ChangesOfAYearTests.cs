@@ -81,7 +81,7 @@ public sealed class ChangesOfAYearTests
 
     [Theory]
     [MemberData(nameof(Rows))]
-    public async Task Each_plan_goes_on_once_the_topology_or_the_files_are_corrected(string change, string stale)
+    public async Task Each_plan_continues_once_the_topology_or_the_files_are_corrected(string change, string stale)
     {
         var isEdited = stale == "archive" && !change.StartsWith("member", StringComparison.Ordinal);
         var year = new Year(change, isEdited ? stale : "nothing") { HasCorrectedFiles = isEdited };

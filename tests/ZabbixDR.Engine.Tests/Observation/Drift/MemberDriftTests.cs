@@ -58,7 +58,7 @@ public sealed class MemberDriftTests
     }
 
     [Fact]
-    public void A_failover_goes_on_if_only_a_known_standby_is_synchronous() =>
+    public void A_failover_continues_if_only_a_known_standby_is_synchronous() =>
         Assert.NotEmpty(FailoverPlanTests.Draft(With(Healthy.Without(A), s_third)).Steps);
 
     [Fact]

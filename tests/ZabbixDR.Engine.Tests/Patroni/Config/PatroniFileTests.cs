@@ -108,7 +108,7 @@ public sealed class PatroniFileTests
     [InlineData("scope: x\nname: [unclosed\n  password: canary")]
     [InlineData("canary")]
     [InlineData("a: b\n\tpassword: canary")]
-    public void A_file_that_cannot_be_read_is_told_by_its_place_and_not_quoted(string text)
+    public void A_file_that_cannot_be_read_is_reported_by_its_place_and_not_quoted(string text)
     {
         var error = Assert.Throws<DrException>(() => PatroniFile.Parse("pg-siteA", "/etc/patroni/config.yml", text));
 

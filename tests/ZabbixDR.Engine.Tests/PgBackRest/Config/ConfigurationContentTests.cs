@@ -71,7 +71,7 @@ public sealed class ConfigurationContentTests
     }
 
     [Fact]
-    public void Who_only_looks_sees_every_value_that_the_topology_decides_but_no_secret()
+    public void An_observer_sees_every_value_that_the_topology_decides_but_no_secret()
     {
         var secret = new SecretReference(SecretSource.Env, "PASS");
         var store = new RepositorySettings

@@ -46,7 +46,7 @@ public sealed class PgBackRestFileTests
     }
 
     [Fact]
-    public void A_bucket_is_told_without_its_keys_and_a_stanza_goes_before_global()
+    public void A_bucket_is_shown_without_its_keys_and_a_stanza_goes_before_global()
     {
         var file = PgBackRestFile.Parse(
             """

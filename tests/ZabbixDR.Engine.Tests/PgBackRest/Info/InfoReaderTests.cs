@@ -50,7 +50,7 @@ public sealed class InfoReaderTests
     [InlineData("info-permission-denied.json", "zabbix-cluster", 99)]
     [InlineData("info-cipher-wrong.json", "zabbix-cluster", 99)]
     [InlineData("info-backup-running.json", "zabbix-cluster", StanzaStatus.Ok)]
-    public void What_info_says_with_exit_code_0_is_told_by_its_status(string file, string stanza, int status)
+    public void What_info_says_with_exit_code_0_is_reported_by_its_status(string file, string stanza, int status)
     {
         foreach (var version in Recording.AllVersions)
         {

@@ -31,7 +31,7 @@ public sealed class SeparateReadsTests
     }
 
     [Fact]
-    public async Task Repositories_that_all_answer_are_read_with_one_question()
+    public async Task Repositories_that_all_answer_are_read_with_one_query()
     {
         var content = await Reads(hanging: 3).RunAsync(null, default);
 

@@ -40,7 +40,7 @@ public sealed class BackupConsoleTests
 
     // pgBackRest 2.55.1, restore of a set whose repository was moved away.
     [Fact]
-    public void A_repository_that_is_gone_is_told_before_the_set_that_is_called_invalid()
+    public void A_repository_that_is_gone_is_reported_before_the_set_that_is_called_invalid()
     {
         const string Said =
             """

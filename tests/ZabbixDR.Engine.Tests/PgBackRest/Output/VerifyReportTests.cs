@@ -31,7 +31,7 @@ public sealed class VerifyReportTests
     }
 
     [Fact]
-    public void A_set_without_a_usable_manifest_is_told_by_its_files_that_were_not_checked()
+    public void A_set_without_a_usable_manifest_is_reported_by_its_files_that_were_not_checked()
     {
         var report = VerifyReport.Read(
             [
@@ -44,6 +44,6 @@ public sealed class VerifyReportTests
     }
 
     [Fact]
-    public void A_report_that_breaks_off_is_not_complete() =>
+    public void A_report_that_is_interrupted_is_not_complete() =>
         Assert.False(VerifyReport.Read(Recording.Lines("2.55.1", "verify-damaged.log").Take(5)).IsComplete);
 }

@@ -65,7 +65,7 @@ public sealed class RecoverySpansTests
     }
 
     [Fact]
-    public void A_hole_ends_a_span_and_the_next_set_begins_another()
+    public void A_WAL_gap_ends_a_span_and_the_next_set_begins_another()
     {
         var archive = Archive([.. Segments(1, 2, 5), .. Segments(1, 7, 9)], TimelinePath.Alone(1));
 
@@ -106,7 +106,7 @@ public sealed class RecoverySpansTests
     }
 
     [Fact]
-    public void A_set_whose_own_WAL_is_not_whole_opens_nothing()
+    public void A_set_whose_own_WAL_is_incomplete_opens_nothing()
     {
         var spans = new RecoverySpans(Archive([.. Segments(1, 3, 9)], TimelinePath.Alone(1)), [Set("a", 1, 2)]);
 
@@ -116,7 +116,7 @@ public sealed class RecoverySpansTests
 
     // The spans hold exactly the segments that can be reached from some set by going on one by one.
     [Property]
-    public void The_spans_of_one_timeline_are_what_going_on_segment_by_segment_reaches(
+    public void The_spans_of_one_timeline_are_what_a_walk_segment_by_segment_reaches(
         NonEmptySet<byte> present, NonEmptySet<byte> sets)
     {
         var numbers = present.Get.Select(number => (long)number).ToHashSet();

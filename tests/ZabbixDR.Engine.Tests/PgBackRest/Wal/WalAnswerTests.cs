@@ -151,7 +151,7 @@ public sealed partial class WalAnswerTests : IDisposable
     }
 
     [Fact]
-    public void What_is_no_WAL_is_told_from_WAL_without_a_commit()
+    public void What_is_no_WAL_is_distinguished_from_WAL_without_a_commit()
     {
         Assert.Null(Ask([], WalQuestion.LastCommit));
         Assert.Null(Ask(

@@ -6,7 +6,7 @@ namespace ZabbixDR.Engine.Tests.PgBackRest.Wal;
 public sealed class WalArchiveTests
 {
     [Fact]
-    public void Whole_segments_and_histories_are_told_from_partial_ones_and_backup_files()
+    public void Complete_segments_and_histories_are_distinguished_from_partial_ones_and_backup_files()
     {
         var archive = Assert.Single(
             WalArchive.Of(RepositoryListing.Files(Recording.Text("2.55.1", "repo-ls-archive.json")), []));

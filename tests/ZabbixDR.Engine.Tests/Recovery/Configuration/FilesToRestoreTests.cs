@@ -11,7 +11,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Configuration;
 public sealed class FilesToRestoreTests
 {
     [RootFact]
-    public async Task A_damaged_archive_is_told_even_if_nothing_differs()
+    public async Task A_damaged_archive_is_reported_even_if_nothing_differs()
     {
         await using var here = new LocalConfiguration();
         await using var session = here.OpenWithoutKey();

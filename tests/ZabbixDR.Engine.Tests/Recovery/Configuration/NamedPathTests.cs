@@ -7,7 +7,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Configuration;
 public sealed class NamedPathTests
 {
     [RootFact]
-    public async Task A_path_in_place_is_no_failure_and_a_wrong_one_is_told_with_what_to_do()
+    public async Task A_path_in_place_is_no_failure_and_a_wrong_one_is_reported_with_what_to_do()
     {
         await using var here = new LocalConfiguration();
         var deleted = here.Write("server.conf", "x");

@@ -105,7 +105,7 @@ public sealed class SingleServerRebuildPlanTests
     }
 
     [Fact]
-    public void A_running_server_is_refused_unless_it_is_proven_to_be_empty()
+    public void A_running_server_is_refused_unless_it_is_verified_to_be_empty()
     {
         var refusal = Assert.Throws<DrException>(() => RebuildRules.RequireLost(Running(isEmpty: false)));
 

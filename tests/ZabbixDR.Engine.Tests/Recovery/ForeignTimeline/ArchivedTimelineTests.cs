@@ -35,7 +35,7 @@ public sealed class ArchivedTimelineTests
     }
 
     [Fact]
-    public void Where_no_server_answers_nothing_is_proven() => Assert.Equal(
+    public void Where_no_server_answers_nothing_is_verified() => Assert.Equal(
         "TimelineNotProvenForeign",
         Assert.Throws<DrException>(() => ArchivedTimeline.RequireForeign(new ClusterTimeline(), s_archive, 2)).Id);
 }

@@ -37,7 +37,7 @@ public sealed class WalVolumeScriptTests : IDisposable
     [Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task After_an_interruption_the_exchange_can_be_resumed_or_undone(bool isUndone)
+    public async Task After_an_interruption_the_swap_can_be_resumed_or_undone(bool isUndone)
     {
         foreach (var isInLink in new[] { false, true })
         {

@@ -27,7 +27,7 @@ public sealed class ConfigurationSimulationTests
     }
 
     [Fact]
-    public Task From_wherever_it_was_left_it_goes_back() => GoBackAsync(Seeds);
+    public Task From_wherever_it_was_left_it_is_rolled_back() => GoBackAsync(Seeds);
 
     [Fact]
     [Trait("Category", "Campaign")]

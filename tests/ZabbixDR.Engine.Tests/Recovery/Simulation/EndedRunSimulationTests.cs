@@ -13,7 +13,7 @@ public sealed class EndedRunSimulationTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_run_that_a_later_one_has_overtaken_is_refused_when_its_server_returns(bool isRecorded)
+    public async Task A_run_that_a_later_one_has_superseded_is_refused_when_its_server_returns(bool isRecorded)
     {
         var (world, user) = await LoseServerInRestoreAsync();
         if (isRecorded)
@@ -51,7 +51,7 @@ public sealed class EndedRunSimulationTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_standby_that_was_put_into_service_by_hand_overtakes_the_run(bool isStoppedAgain)
+    public async Task A_standby_that_was_put_into_service_by_hand_supersedes_the_run(bool isStoppedAgain)
     {
         var (world, user) = await LoseServerInRestoreAsync();
         var standby = world.Node("pg-b");
@@ -98,7 +98,7 @@ public sealed class EndedRunSimulationTests
     }
 
     [Fact]
-    public async Task A_run_that_has_rested_while_the_service_ran_needs_consent_to_the_larger_loss()
+    public async Task A_run_that_was_idle_while_the_service_ran_needs_consent_to_the_larger_loss()
     {
         var world = SimulatedOperator.CreateWorld(0);
         var (user, server) = (new SimulatedOperator(world), world.Node("pg-a"));

@@ -6,9 +6,9 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// <remarks>
 /// Observed on the lab: a frozen Patroni answers nothing and moves nothing while PostgreSQL goes on; a killed main
 /// process leaves PostgreSQL running, and a new one takes it over (EtcdRestoreTests,
-/// It_goes_back_and_keeps_what_was_and_PostgreSQL_never_stops); a primary that finds another's name in the leader key,
-/// or no etcd and no failsafe mode, demotes itself (UndoTests,
-/// Where_there_was_no_data_before_Patroni_is_let_go_on_and_etcd_is_not_started_empty).
+/// It_is_rolled_back_and_keeps_what_was_and_PostgreSQL_never_stops); a primary that finds another's name in the leader
+/// key, or no etcd and no failsafe mode, demotes itself (UndoTests,
+/// Where_there_was_no_data_before_Patroni_is_resumed_and_etcd_is_not_started_empty).
 /// </remarks>
 internal sealed class SimulatedPatroni(
     IReadOnlyList<SimulatedNode> nodes,

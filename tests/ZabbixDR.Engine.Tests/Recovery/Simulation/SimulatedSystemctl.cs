@@ -6,8 +6,8 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// <remarks>
 /// Observed on the lab: a start of what is active does nothing, frozen or not; a signal to a unit without a main
 /// process fails; a stop ends a frozen process too (EtcdRestoreTests,
-/// It_goes_back_and_keeps_what_was_and_PostgreSQL_never_stops; UndoTests, Going_back_is_killed_too_and_resumed); a unit
-/// whose file asserts the absence of what is there is not started, neither by a person nor with its node
+/// It_is_rolled_back_and_keeps_what_was_and_PostgreSQL_never_stops; UndoTests, The_rollback_is_killed_too_and_resumed);
+/// a unit whose file asserts the absence of what is there is not started, neither by a person nor with its node
 /// (EtcdQuorumTests, A_fence_outlasts_a_reboot_and_a_person).
 /// </remarks>
 internal static class SimulatedSystemctl

@@ -55,7 +55,7 @@ public sealed class RecoveryPathTests
     }
 
     [Fact]
-    public async Task A_hole_where_a_copy_branched_off_does_not_hide_the_clusters_own_timeline()
+    public async Task A_WAL_gap_where_a_copy_branched_off_does_not_hide_the_clusters_own_timeline()
     {
         var cluster = WithCopy().Lose(1, 6);
 
@@ -194,7 +194,7 @@ public sealed class RecoveryPathTests
     }
 
     [Fact]
-    public async Task The_latest_state_is_refused_behind_a_hole_which_is_named_with_what_would_be_lost()
+    public async Task The_latest_state_is_refused_behind_a_WAL_gap_which_is_named_with_what_would_be_lost()
     {
         var verdict = await WithCopy().Lose(1, 8).JudgeAsync(s_latest, isArchiving: true);
 
@@ -210,7 +210,7 @@ public sealed class RecoveryPathTests
     }
 
     [Fact]
-    public async Task The_state_before_a_hole_is_reached_on_request()
+    public async Task The_state_before_a_WAL_gap_is_reached_on_request()
     {
         var verdict = await WithCopy().Lose(1, 8).JudgeAsync(s_latest, stopsAtGap: true);
 
@@ -219,7 +219,7 @@ public sealed class RecoveryPathTests
     }
 
     [Fact]
-    public async Task A_hole_does_not_matter_where_a_later_set_is_there_or_the_target_lies_before_it()
+    public async Task A_WAL_gap_does_not_matter_where_a_later_set_is_there_or_the_target_lies_before_it()
     {
         var cluster = WithCopy().Lose(1, 8);
         Assert.Equal("full", (await cluster.JudgeAsync(RecoveryTarget.To(At(5.5), exclusive: false))).Path?.Set.Label);
@@ -231,7 +231,7 @@ public sealed class RecoveryPathTests
     }
 
     [Fact]
-    public async Task What_the_primary_has_archived_by_its_own_word_and_the_archive_lacks_is_a_hole()
+    public async Task What_the_primary_reports_as_archived_and_the_archive_lacks_is_a_WAL_gap()
     {
         var cluster = WithCopy().Leads(1, 15);
         Assert.Equal("00000001000000000000000D", (await cluster.ReadAsync()).Windows[0].Hole);
@@ -249,7 +249,7 @@ public sealed class RecoveryPathTests
     }
 
     [Fact]
-    public async Task A_hole_in_one_repository_is_passed_round_by_way_of_the_other()
+    public async Task A_WAL_gap_in_one_repository_is_avoided_by_using_the_other()
     {
         var cluster = WithCopy().Lose(1, 8);
         cluster.LostInSecond = [new WalSegment(1, 4)];
@@ -371,7 +371,7 @@ public sealed class RecoveryPathTests
     }
 
     [Fact]
-    public async Task Without_any_server_a_timeline_that_went_on_after_the_newest_backup_is_asked_about()
+    public async Task Without_any_server_a_timeline_that_continued_after_the_newest_backup_is_asked_about()
     {
         ArchivedCluster[] clusters =
         [
@@ -386,7 +386,7 @@ public sealed class RecoveryPathTests
     }
 
     [Fact]
-    public async Task What_a_recovery_loses_is_told_in_time_and_in_transactions()
+    public async Task What_a_recovery_loses_is_reported_in_time_and_in_transactions()
     {
         var cluster = new ArchivedCluster().Write(1, 1, 1, 12).Set("full", 1, 2, 2).Leads(1, 13);
 

@@ -29,7 +29,8 @@ public sealed class HostMistakeTests
     [Theory]
     [InlineData(0, "has no transaction that deleted hosts then", "may not have archived it yet")]
     [InlineData(2, "has 2 transactions that deleted hosts then", "specify the ID with -TargetXid")]
-    public void A_deletion_that_is_not_archived_is_told_from_an_ambiguous_one(int found, string finding, string advice)
+    public void A_deletion_that_is_not_archived_is_distinguished_from_an_ambiguous_one(
+        int found, string finding, string advice)
     {
         var error = HostErrors.DeletionUnplaced(LocalNode.Here(), "web01", DateTimeOffset.UnixEpoch, found);
 

@@ -25,7 +25,7 @@ public sealed class RunHistoryTests
     }
 
     [Fact]
-    public void A_node_that_was_never_told_of_a_plan_is_not_changed_by_it()
+    public void A_node_that_has_not_confirmed_a_plan_is_not_changed_by_it()
     {
         var history = RunHistory.Merge([("etcd-1", Journal(s_plan))])!;
 

@@ -14,7 +14,7 @@ public sealed class RunSuccessionTests
     [InlineData("first", 0)]
     [InlineData("first-on-lost-node", 0)]
     [InlineData("first", -48)]
-    public void A_second_recovery_overtakes_the_first_whatever_the_clock_of_its_host_says(string copy, int hours)
+    public void A_second_recovery_supersedes_the_first_whatever_the_clock_of_its_host_says(string copy, int hours)
     {
         var first = Read($"overtaken/{copy}");
         var second = Read("overtaken/second", line => line with { At = line.At.AddHours(hours) });

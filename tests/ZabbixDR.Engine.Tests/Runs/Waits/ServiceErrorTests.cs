@@ -141,7 +141,7 @@ public sealed class ServiceErrorTests
         ])?.Kind);
 
     [Fact]
-    public void An_error_of_a_log_file_is_over_when_the_log_goes_on_without_it() => Assert.Null(ServiceError.In(
+    public void An_error_of_a_log_file_is_over_when_the_log_continues_without_it() => Assert.Null(ServiceError.In(
         ["2026-03-14 02:00:00 ERROR: system ID is invalid", "2026-03-14 02:45:00 INFO: no action"],
         within: TimeSpan.FromMinutes(1)));
 

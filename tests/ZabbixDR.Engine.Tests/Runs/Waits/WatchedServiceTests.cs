@@ -88,7 +88,7 @@ public sealed class WatchedServiceTests
     }
 
     [Fact]
-    public void A_lost_etcd_member_is_no_error_once_Patroni_has_gone_on_with_another()
+    public void A_lost_etcd_member_is_no_error_once_Patroni_has_continued_with_another()
     {
         const string Lost = "ERROR: Failed to get list of machines from https://etcd-1:2379/v3: MaxRetryError(timeout)";
         const string Loop = "INFO: Lock owner: pg-b; I am pg-b";

@@ -149,7 +149,7 @@ public sealed class TaskTimersTests : IAsyncLifetime
     [InlineData("# other\n", "none", DrScheduleState.Outdated)]
     [InlineData("# other\n", "right", DrScheduleState.Outdated)]
     [InlineData("# other\n", "as before", DrScheduleState.Changed)]
-    public async Task A_program_of_another_version_is_told_from_one_that_was_edited(
+    public async Task A_program_of_another_version_is_distinguished_from_one_that_was_edited(
         string added, string checksum, DrScheduleState state)
     {
         await InstallAsync();

@@ -125,7 +125,7 @@ public sealed class ConfigurationRestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Its_operator_is_killed_in_the_midst_and_the_run_is_resumed_and_gone_back_from()
+    public async Task Its_operator_is_killed_in_the_middle_and_the_run_is_resumed_and_rolled_back()
     {
         foreach (var host in new[] { "pg-siteA", "pg-siteB" })
         {
@@ -232,7 +232,7 @@ public sealed class ConfigurationRestoreTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_missing_owner_is_told_before_anything_is_changed()
+    public async Task A_missing_owner_is_reported_before_anything_is_changed()
     {
         await ShellAsync(ZabbixHost, "useradd gone; cd /etc/zabbix; echo x >theirs; chown gone theirs");
         var archive = Assert.Single(

@@ -301,7 +301,7 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task Where_the_room_is_too_small_it_is_refused_and_where_the_recovery_fills_it_it_ends()
+    public async Task Where_the_disk_space_is_too_small_it_is_refused_and_where_the_recovery_fills_it_it_ends()
     {
         // Into the archive goes more than the second one has room for; into the first the set does not fit.
         await Lab.QueryAsync(

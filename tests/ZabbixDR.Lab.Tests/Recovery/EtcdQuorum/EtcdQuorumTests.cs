@@ -151,7 +151,7 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task Where_a_node_is_lost_in_the_middle_a_new_run_goes_on_without_it()
+    public async Task Where_a_node_is_lost_in_the_middle_a_new_run_continues_without_it()
     {
         await LoseAsync("etcd-1", "etcd-2");
         await KilledOperator.RunAsync(Lab, _folder, "Repair-EtcdQuorum etcd-3 -Confirm:$false", 20);
@@ -186,7 +186,7 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
     // During the copy, all members are stopped and blocked. The next step is the point of no return.
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task Before_the_survivor_stands_alone_a_run_goes_back_and_after_it_no_more()
+    public async Task A_run_can_be_rolled_back_only_before_the_survivor_stands_alone()
     {
         await LoseAsync("etcd-1", "etcd-2");
         await KilledOperator.RunUntilAsync(Lab, _folder, "Repair-EtcdQuorum etcd-3 -Confirm:$false", "copy-etcd-3");

@@ -260,7 +260,7 @@ public sealed class EtcdFreshTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_planned_one_is_run_and_gone_back_from()
+    public async Task A_planned_one_is_run_and_rolled_back()
     {
         var snapshot = Save();
         var plan = Path.Combine(_folder, "fresh.yaml");

@@ -82,7 +82,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_goes_back_and_keeps_what_was_and_PostgreSQL_never_stops()
+    public async Task It_is_rolled_back_and_keeps_what_was_and_PostgreSQL_never_stops()
     {
         // Early releases of etcd 3.4 and 3.5 cannot raise the revision.
         var help = await Lab.ExecAsync("etcd-1", "sh", "-c", "etcdutl $0 || etcdctl $0", "snapshot restore --help");
@@ -174,7 +174,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_backup_that_goes_on_keeps_a_run_away_and_a_run_keeps_a_backup_away()
+    public async Task A_running_backup_blocks_a_run_and_a_run_blocks_a_backup()
     {
         const string Freeze = """for attempt in $(seq 1000); """
             + """do pid=$(sed -n 's/.*"pid":\([0-9][0-9]*\).*/\1/p' /tmp/pgbackrest/zabbix-cluster-backup*.lock 2>/dev/null); """
@@ -409,7 +409,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
     // Line 9 comes before the first Patroni is frozen.
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_run_that_is_resumed_after_a_switchover_gives_the_lead_to_nobody_and_goes_back()
+    public async Task A_run_that_is_resumed_after_a_switchover_gives_the_lead_to_nobody_and_is_rolled_back()
     {
         var leader = await Lab.LeaderAsync();
         var standby = Standby(leader);

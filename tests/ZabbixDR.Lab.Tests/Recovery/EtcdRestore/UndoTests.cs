@@ -53,11 +53,11 @@ public sealed class UndoTests : IAsyncLifetime
     [Theory]
     [Trait("Category", "Campaign")]
     [MemberData(nameof(Lines))]
-    public Task Killed_anywhere_it_goes_back(int line) => KillAndUndoAsync(line);
+    public Task Killed_anywhere_it_is_rolled_back(int line) => KillAndUndoAsync(line);
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task Going_back_is_killed_too_and_resumed()
+    public async Task The_rollback_is_killed_too_and_resumed()
     {
         await KilledOperator.RunAsync(Lab, _folder, $"Restore-EtcdSnapshot '{_snapshot}' -Confirm:$false", 34);
         var broken = Assert.Single(_fixture.Session.Run("Get-DrRun").Require().As<DrRun>());
@@ -84,7 +84,7 @@ public sealed class UndoTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_run_that_fails_tells_how_each_node_stands_and_goes_back()
+    public async Task A_run_that_fails_reports_the_state_of_each_node_and_is_rolled_back()
     {
         // Something lies where the old data is to go.
         var plan = Assert.Single(
@@ -136,7 +136,7 @@ public sealed class UndoTests : IAsyncLifetime
     [Fact]
     [Trait("Category", "Campaign")]
     [Trait(TestRun.GenerationTrait, "plain")]
-    public async Task Where_there_was_no_data_before_Patroni_is_let_go_on_and_etcd_is_not_started_empty()
+    public async Task Where_there_was_no_data_before_Patroni_is_resumed_and_etcd_is_not_started_empty()
     {
         foreach (var member in s_members)
         {
@@ -173,7 +173,7 @@ public sealed class UndoTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task From_a_run_that_succeeded_it_goes_back_only_with_the_old_data_and_keeps_what_was_restored()
+    public async Task A_run_that_succeeded_is_rolled_back_only_with_the_old_data_and_keeps_what_was_restored()
     {
         var run = Assert.Single(
             _fixture.Session.Run("param($f) Restore-EtcdSnapshot $f -Confirm:$false", _snapshot).Require().As<DrRun>());

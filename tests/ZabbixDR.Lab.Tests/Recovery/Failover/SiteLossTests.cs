@@ -141,7 +141,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task After_two_primaries_the_foreign_timeline_is_found_and_removed_before_a_restart_ends_the_service()
+    public async Task After_a_split_brain_the_foreign_timeline_is_found_and_removed_before_a_restart_ends_the_service()
     {
         await LeadAsync("pg-siteA");
         await Lab.KillAsync("B");
@@ -202,7 +202,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_recovery_that_loses_its_site_is_given_up_and_repeated_at_the_other_one()
+    public async Task A_recovery_that_loses_its_site_is_abandoned_and_repeated_at_the_other_one()
     {
         await LeadAsync("pg-siteA");
         await InsertAsync("pg-siteA", 1, 100);

@@ -161,7 +161,7 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
     }
 
     [Fact]
-    public async Task A_wrong_passphrase_of_the_repository_is_told_and_nothing_is_stopped()
+    public async Task A_wrong_passphrase_of_the_repository_is_reported_and_nothing_is_stopped()
     {
         var target = await LoseAsync();
         await ArchivedAsync(target);
@@ -209,7 +209,7 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
     }
 
     [Fact]
-    public async Task What_a_recovery_has_undone_is_looked_at_and_comes_back()
+    public async Task What_a_recovery_has_undone_is_inspected_and_comes_back()
     {
         var timeline = await TimelineAsync();
         var early = await ClockAsync();
@@ -231,7 +231,7 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
 
     // On a small file system of its own, since a lab's host has the machine's.
     [Fact]
-    public async Task A_copy_that_takes_the_space_of_the_service_is_removed_and_the_service_goes_on()
+    public async Task A_copy_that_takes_the_space_of_the_service_is_removed_and_the_service_continues()
     {
         var folder = Path.GetDirectoryName(Lab.HostPaths.PostgresData);
         try

@@ -16,7 +16,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_dropped_table_is_back_to_the_row_and_the_service_runs_until_the_data_is_exchanged()
+    public async Task A_dropped_table_is_back_to_the_row_and_the_service_runs_until_the_cutover()
     {
         var identifier = await Lab.QueryAsync(Leader, "zabbix", "SELECT system_identifier FROM pg_control_system()");
         var configuration = await ConfigurationAsync();
@@ -148,7 +148,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task Declined_after_a_look_it_leaves_the_service_as_it_was()
+    public async Task Declined_at_the_prompt_it_leaves_the_service_as_it_was()
     {
         var started = await Lab.QueryAsync(Leader, "zabbix", "SELECT pg_postmaster_start_time()");
 
@@ -220,7 +220,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [Fact]
-    public async Task To_the_latest_state_and_broken_off_it_is_gone_on_with_by_another_operator()
+    public async Task An_interrupted_recovery_to_the_latest_state_is_resumed_by_another_operator()
     {
         await Lab.QueryAsync(
             Leader, "zabbix", $"INSERT INTO {Table} SELECT n, clock_timestamp() FROM generate_series(1, 1000) n");
@@ -251,7 +251,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task Until_the_new_timeline_is_archived_it_can_be_gone_back_from()
+    public async Task Until_the_new_timeline_is_archived_it_can_be_rolled_back()
     {
         var target = await LoseAsync();
         await Lab.QueryAsync(Leader, "zabbix", $"CREATE TABLE {Table} (n bigint)");

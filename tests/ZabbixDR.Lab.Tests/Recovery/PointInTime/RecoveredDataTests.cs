@@ -19,7 +19,7 @@ public sealed partial class RecoveredDataTests(LabFixture fixture, ITestOutputHe
     private static readonly string[] s_zabbix = ["zbx-siteA", "zbx-siteB"];
 
     [Fact]
-    public async Task The_question_names_what_changes_and_what_will_act_and_can_hold_that_back()
+    public async Task The_prompt_names_what_changes_and_what_will_act_and_can_hold_that_back()
     {
         await ZabbixAsync(
             """

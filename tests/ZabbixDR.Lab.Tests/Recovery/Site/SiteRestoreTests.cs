@@ -128,7 +128,7 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
     [Fact]
     [Trait("Category", "Campaign")]
     [Trait(TestRun.GenerationTrait, "reference")]
-    public async Task Missing_packages_are_told_first_and_then_a_run_that_is_killed_again_and_again_is_resumed()
+    public async Task Missing_packages_are_reported_first_and_then_a_run_that_is_killed_again_and_again_is_resumed()
     {
         await LoseAsync();
         await MissingPackagesAreToldAsync();

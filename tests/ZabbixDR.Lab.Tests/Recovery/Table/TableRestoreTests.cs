@@ -88,7 +88,7 @@ public sealed class TableRestoreTests(LabFixture fixture) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_dropped_partition_goes_back_to_its_place_from_a_restore_point_of_any_name()
+    public async Task A_dropped_partition_returns_to_its_place_from_a_restore_point_of_any_name()
     {
         const string Point = "before Tom's \\n \"change\", 5%p $HOME # größe\\";
         await QueryAsync($"SELECT pg_create_restore_point($name${Point}$name$)");

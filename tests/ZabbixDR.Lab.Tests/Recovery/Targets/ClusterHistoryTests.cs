@@ -45,7 +45,7 @@ public sealed class ClusterHistoryTests(LabFixture fixture) : RecoveryChain(fixt
     }
 
     [Fact]
-    public async Task A_reverted_primary_is_told_that_the_archive_has_other_data_and_gets_it_back()
+    public async Task A_reverted_primary_gets_the_report_that_the_archive_has_other_data_and_gets_it_back()
     {
         await BeginAsync();
         Run("Suspend-PatroniCluster");

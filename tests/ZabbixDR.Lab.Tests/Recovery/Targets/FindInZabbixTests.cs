@@ -32,7 +32,7 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
     }
 
     [Fact]
-    public async Task Deleted_hosts_and_templates_are_told_by_user_and_name_and_pipe_into_each_restore()
+    public async Task Deleted_hosts_and_templates_are_reported_by_user_and_name_and_pipe_into_each_restore()
     {
         await _api.StartAsync();
         string[] hosts = [];
@@ -138,7 +138,7 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task An_audit_log_that_is_off_is_told_and_the_housekeeper_is_marked()
+    public async Task An_audit_log_that_is_off_is_reported_and_the_housekeeper_is_marked()
     {
         await _api.StartAsync();
         var host = (await _api.CreateHostsAsync(_prefix))[0];

@@ -104,7 +104,7 @@ public sealed class FindTargetTests(LabFixture fixture, RepositoryCopy copy) : I
     }
 
     [Fact]
-    public async Task What_is_not_archived_yet_is_told()
+    public async Task What_is_not_archived_yet_is_reported()
     {
         await ArchiveAsync(copy.Leader);
         var after = await ClockAsync(copy.Leader);
@@ -118,7 +118,7 @@ public sealed class FindTargetTests(LabFixture fixture, RepositoryCopy copy) : I
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_segment_that_is_missing_in_the_middle_is_told_and_what_lies_on_both_sides_is_found()
+    public async Task A_segment_that_is_missing_in_the_middle_is_reported_and_what_lies_on_both_sides_is_found()
     {
         var stop = copy.Sets[^1].WalStop!;
         var hole = $"{stop[..16]}{Convert.ToInt64(stop[16..], 16) + 3:X8}";
@@ -160,7 +160,7 @@ public sealed class FindTargetTests(LabFixture fixture, RepositoryCopy copy) : I
     }
 
     [Fact]
-    public async Task A_span_before_the_archive_is_told_and_gives_nothing()
+    public async Task A_span_before_the_archive_is_reported_and_gives_nothing()
     {
         await copy.RenewAsync("");
 

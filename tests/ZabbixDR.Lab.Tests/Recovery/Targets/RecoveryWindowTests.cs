@@ -22,7 +22,7 @@ public sealed partial class RecoveryWindowTests(LabFixture fixture, RepositoryCo
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_hole_ends_the_window_and_a_moment_behind_it_is_refused()
+    public async Task A_WAL_gap_ends_the_window_and_a_moment_behind_it_is_refused()
     {
         var stop = copy.Sets[^1].WalStop!;
         var hole = $"{stop[..16]}{Convert.ToInt64(stop[16..], 16) + 3:X8}";
@@ -77,7 +77,7 @@ public sealed partial class RecoveryWindowTests(LabFixture fixture, RepositoryCo
     }
 
     [Fact]
-    public void A_time_without_an_offset_is_refused_and_read_where_its_zone_is_told()
+    public void A_time_without_an_offset_is_refused_and_read_where_its_zone_is_given()
     {
         var moment = copy.Sets[^1].StoppedAt.AddSeconds(2);
         var berlin = TimeZoneInfo.ConvertTime(moment, TimeZoneInfo.FindSystemTimeZoneById("Europe/Berlin"))

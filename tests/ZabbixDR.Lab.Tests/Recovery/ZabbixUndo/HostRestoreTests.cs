@@ -233,7 +233,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_template_comes_back_by_its_name_and_a_name_that_is_taken_is_told_at_once()
+    public async Task A_template_comes_back_by_its_name_and_a_name_that_is_taken_is_reported_at_once()
     {
         const string Groups = "\"groups\":[{\"groupid\":\"4\"}]";
         var template = await _frontend.CreateAsync("template", """{"host":"T-gone","groups":[{"groupid":"1"}]}""");

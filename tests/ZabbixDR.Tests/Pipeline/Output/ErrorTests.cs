@@ -39,7 +39,7 @@ public sealed class ErrorTests
     [InlineData("DiskFull", ErrorCategory.ResourceUnavailable)]
     [InlineData("InvalidData", ErrorCategory.InvalidData)]
     [InlineData("Remote", ErrorCategory.NotSpecified)]
-    public void One_items_failure_lets_the_others_go_on(string kind, ErrorCategory category)
+    public void One_items_failure_lets_the_others_continue(string kind, ErrorCategory category)
     {
         using var session = TestCmdlets.Open();
 
@@ -60,7 +60,7 @@ public sealed class ErrorTests
     }
 
     [Fact]
-    public void A_question_that_nobody_can_answer_is_an_error_with_the_way_out()
+    public void A_prompt_that_nobody_can_answer_is_an_error_with_the_way_out()
     {
         using var session = TestCmdlets.Open();
 

@@ -195,7 +195,7 @@ public sealed class PipedInputTests
         Assert.StartsWith("NobodyToAnswer,", Run(script).SingleError.FullyQualifiedErrorId, StringComparison.Ordinal);
 
     [Fact]
-    public void A_wrong_name_is_told_before_a_missing_confirmation()
+    public void A_wrong_name_is_reported_before_a_missing_confirmation()
     {
         using var topology = new TopologyFile();
         using var session = ModuleSession.Open(topology.Path);
@@ -213,7 +213,7 @@ public sealed class PipedInputTests
         "function Set-Thing { [CmdletBinding(SupportsShouldProcess)] param() Invoke-TestQuestion }; "
             + "$ConfirmPreference = 'Medium'; Set-Thing -Confirm:$false")]
     [InlineData("Invoke-TestQuestion")]
-    public void What_would_not_ask_goes_on(string script) => Run(script).Require();
+    public void What_would_not_ask_continues(string script) => Run(script).Require();
 
     private static ScriptRun Run(string script)
     {

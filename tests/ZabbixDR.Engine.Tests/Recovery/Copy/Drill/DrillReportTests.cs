@@ -140,7 +140,7 @@ public sealed class DrillReportTests
         "drill.checksums",
         CheckStatus.Skipped,
         "the cluster has no page checksums")]
-    public void Each_finding_is_told_by_what_its_program_said(
+    public void Each_finding_is_reported_by_what_its_program_said(
         string line, string instead, string id, CheckStatus status, string finding)
     {
         Assert.Contains(line, s_passed);
@@ -153,7 +153,7 @@ public sealed class DrillReportTests
     }
 
     [Fact]
-    public void The_question_names_the_set_and_the_directory_in_lines_that_fit_a_screen()
+    public void The_prompt_names_the_set_and_the_directory_in_lines_that_fit_a_screen()
     {
         var lines = Script().Question.Parts.SelectMany(part => part.Items).ToList();
 

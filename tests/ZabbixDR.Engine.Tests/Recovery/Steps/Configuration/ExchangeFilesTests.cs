@@ -19,7 +19,7 @@ public sealed class ExchangeFilesTests
     private static readonly string[] s_programs = ["perl", "ln", "tar", "mkdir", "rmdir", "rm", "ls", "sync"];
 
     [RootFact]
-    public async Task Files_come_back_with_their_attributes_and_go_back_again()
+    public async Task Files_come_back_with_their_attributes_and_are_rolled_back_again()
     {
         await using var here = new LocalConfiguration();
         var archive = await FillAsync(here);
@@ -39,7 +39,7 @@ public sealed class ExchangeFilesTests
     private static readonly int s_step = Repeats.Of(regular: 7, extended: 1);
 
     [RootFact]
-    public async Task Broken_off_at_any_command_and_repeated_it_ends_as_if_nothing_had_happened()
+    public async Task Interrupted_at_any_command_and_repeated_it_ends_as_if_nothing_had_happened()
     {
         var points = 0;
         for (var isEnded = false; !isEnded; points += s_step)
@@ -63,7 +63,7 @@ public sealed class ExchangeFilesTests
     }
 
     [RootFact]
-    public async Task A_restore_that_was_broken_off_goes_back_from_any_command()
+    public async Task An_interrupted_restore_is_rolled_back_from_any_command()
     {
         for (var (point, isEnded) = (0, false); !isEnded; point += s_step)
         {

@@ -70,7 +70,7 @@ public sealed class PartitionTests
     [InlineData("30000", "", "21501:900:0:0 23001:0:1:1 23002:0:0:1 1247:0:0:2", PgHousekeeping.Compression)]
     [InlineData("", "", "22001:0:0:1 21501:900:0:30 23001:0:1:0", PgHousekeeping.None)]
     [InlineData("21001", "21501", "1259:0:1:0", PgHousekeeping.None)]
-    public async Task Compression_is_told_from_a_deletion_and_a_truncation(
+    public async Task Compression_is_distinguished_from_a_deletion_and_a_truncation(
         string lost, string made, string rows, PgHousekeeping expected) =>
         Assert.Equal(expected, (await TellAsync(lost, made, rows)).Housekeeping);
 

@@ -17,7 +17,7 @@ public sealed class TransactionReportTests
     ];
 
     [Fact]
-    public async Task Rows_are_told_by_the_relations_name_and_those_of_catalogues_and_TOAST_tables_are_not()
+    public async Task Rows_are_reported_by_the_relations_name_and_those_of_catalogues_and_TOAST_tables_are_not()
     {
         var told = await TellAsync(
             "", "", "1663/5/16390:1:2:500 1663/5/16393:0:0:900 1663/5/1249:3:0:3 1663/5/17000:0:0:7");
@@ -75,7 +75,7 @@ public sealed class TransactionReportTests
         "1663/5/1259:0:1:0",
         "Truncated 1663/5/17100")]
     [InlineData("REINDEX", "1663/5/16403", "1663/5/16423+", "1663/5/1259:0:1:0", "")]
-    public async Task What_became_of_a_relation_is_told_by_its_files_and_the_rows_of_pg_class(
+    public async Task What_became_of_a_relation_is_reported_by_its_files_and_the_rows_of_pg_class(
         string what, string lost, string made, string rows, string expected)
     {
         var told = await TellAsync(lost, made, rows);
@@ -87,7 +87,7 @@ public sealed class TransactionReportTests
     }
 
     [Fact]
-    public async Task The_files_of_a_table_that_went_are_told_together()
+    public async Task The_files_of_a_dropped_table_are_reported_together()
     {
         var told = await TellAsync(
             "1663/5/17000 1663/5/17003 1663/5/17004", "", "1663/5/1259:0:0:3 1663/5/16390:0:0:2");
@@ -107,7 +107,7 @@ public sealed class TransactionReportTests
     }
 
     [Fact]
-    public async Task A_database_that_went_is_told()
+    public async Task A_dropped_database_is_reported()
     {
         var read = Assert.IsType<WalDumpLine.Found>(
             WalDumpLine.Read("T\t750\t0/1A2B3C\t2026-03-14 02:45:12.000001\t0\t\t\t 1663/16400 1700/16400\t"));

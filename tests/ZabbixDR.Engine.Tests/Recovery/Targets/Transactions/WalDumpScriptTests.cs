@@ -40,7 +40,7 @@ public sealed class WalDumpScriptTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task Each_transaction_is_told_once_with_its_subtransactions_and_none_that_was_rolled_back()
+    public async Task Each_transaction_is_reported_once_with_its_subtransactions_and_none_that_was_rolled_back()
     {
         var lines = await RunAsync(
             new TransactionSearch(DateTimeOffset.MinValue.AddYears(2000), DateTimeOffset.MaxValue.AddYears(-1))
@@ -75,7 +75,7 @@ public sealed class WalDumpScriptTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_more_only_what_destroyed_is_told_and_what_came_later_ends_the_reading()
+    public async Task Without_more_only_what_destroyed_is_reported_and_what_came_later_ends_the_reading()
     {
         var all = (await RunAsync(
             new TransactionSearch(DateTimeOffset.MinValue.AddYears(2000), DateTimeOffset.MaxValue.AddYears(-1))
@@ -105,7 +105,7 @@ public sealed class WalDumpScriptTests : IDisposable
     }
 
     [Fact]
-    public async Task What_may_have_begun_before_is_told()
+    public async Task What_may_have_begun_before_is_reported()
     {
         // The first list of the running ones says that the next number is 2449.
         var lines = await RunAsync(

@@ -188,7 +188,7 @@ public sealed class ZabbixTransactionTests
     [Theory]
     [InlineData(null, 0)]
     [InlineData("hosts", 1)]
-    public async Task A_series_of_the_housekeeper_that_goes_on_holds_back_only_a_search_that_shows_it(
+    public async Task A_series_of_the_housekeeper_that_continues_holds_back_only_a_search_that_shows_it(
         string? table, int early)
     {
         var series = Enumerable.Range(1, 100).Select(number => Transaction((uint)number + 4, 5 * number, "history:9"));

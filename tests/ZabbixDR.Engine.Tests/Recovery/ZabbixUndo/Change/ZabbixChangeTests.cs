@@ -65,7 +65,7 @@ public sealed class ZabbixChangeTests
         Assert.Equal(isKnown, ZabbixVersion.IsKnown(ZabbixVersion.Of(mandatory)));
 
     [Fact]
-    public void The_question_has_each_transaction_and_begins_with_what_it_overwrites()
+    public void The_prompt_has_each_transaction_and_begins_with_what_it_overwrites()
     {
         ZabbixAuditResource[] kinds = [Dashboard, Map, MediaType, Sla, Service, Proxy, ProxyGroup];
         var deletions = kinds.Select(kind => new ZabbixChange(7, [Entry(Delete, kind, "a")]));
