@@ -1,5 +1,4 @@
 using System.Globalization;
-using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Checks.Readiness.Backups;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Checks.Readiness.Repository;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Info;

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Checks.Readiness.Archiver;
 using ZabbixDR.Engine.Checks.Readiness.Cluster;
 using ZabbixDR.Engine.Checks.Readiness.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
