@@ -83,6 +83,7 @@ public sealed class InitializationPlan
     {
         ArgumentNullException.ThrowIfNull(permit);
         _location.Save();
+        permit.NoteChange();
     }
 
     /// <summary>Creates the keys, and writes all changes to the topology file.</summary>
@@ -90,5 +91,6 @@ public sealed class InitializationPlan
     {
         ArgumentNullException.ThrowIfNull(permit);
         _changes.Save();
+        permit.NoteChange();
     }
 }

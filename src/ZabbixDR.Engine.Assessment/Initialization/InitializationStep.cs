@@ -37,7 +37,7 @@ public sealed class InitializationStep
         DrErrorKind.Precondition,
         null,
         $"The step {Command}",
-        failure.Message.TrimEnd('.'),
+        ((failure as DrException)?.Text ?? failure.Message).TrimEnd('.'),
         "When you have corrected the cause, run Initialize-DrDeployment again. It skips the steps that are done.",
         failure);
 }

@@ -84,8 +84,7 @@ internal sealed class InitializationSteps(
         string[] replaces = archiving.ReplacesOtherArchiver
             ? ["This replaces the present archive_command. If it feeds another backup tool, that one gets no more WAL."]
             : [];
-        var details = archiving.Describe().Split('\n').Skip(1).Select(line => line.Trim());
-        return new("Turn WAL archiving on", call, [.. details, .. replaces]);
+        return new("Turn WAL archiving on", call, [.. archiving.Actions, .. replaces]);
     }
 
     private static InitializationStep Drill() => new(

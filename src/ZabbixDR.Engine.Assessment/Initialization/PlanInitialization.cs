@@ -87,12 +87,9 @@ public static class PlanInitialization
     public static async Task<InitializationPlan> AfterMountAsync(
         DeploymentSession connected, GivenRepository? repository, bool switchover, CancellationToken cancellation)
     {
-        const string Mounted =
-            "The repository is now mounted, and the topology file names it. Nothing else was changed.";
         var (plan, refusal) = await DrException.TryAsync(
             () => RunAsync(connected, repository, switchover, cancellation)).ConfigureAwait(false);
-        return plan ?? throw refusal!.WithOnly(
-            refusal.Remedy.Replace("Nothing was changed.", Mounted, StringComparison.Ordinal));
+        return plan ?? throw refusal!.After(new("The repository is now mounted, and the topology file names it."));
     }
 
     // A repository that is not mounted yet counts as empty, so that the plan names each change that may follow.

@@ -154,18 +154,18 @@ public sealed class InstallMonitoring
     private static JsonNode? First(JsonNode? list) => list is JsonArray { Count: > 0 } some ? some[0] : null;
 
     /// <error>No Zabbix frontend answers at its API.</error>
-    private static DrException FrontendsSilent(string reasons) => DrException.Of(
+    private static DrException FrontendsSilent(string reasons) => DrException.Refusal(
         DrErrorKind.Unreachable,
         null,
         "Looking for a frontend that works",
         reasons,
-        "Nothing was changed.");
+        "");
 
     /// <error>Zabbix has a host of that name without the template, so it may be an unrelated host.</error>
-    private DrException MonitoringHostTaken() => DrException.Of(
+    private DrException MonitoringHostTaken() => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         $"Creating the Zabbix host '{Host}'",
         $"a host of this name exists, and does not have the template {Template}",
-        "Nothing was changed. Set another name in monitoring.zabbix.host of the topology, or link the template to it.");
+        "Set another name in monitoring.zabbix.host of the topology, or link the template to it.");
 }

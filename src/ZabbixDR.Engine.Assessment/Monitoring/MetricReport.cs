@@ -71,10 +71,10 @@ public sealed class MetricReport
         new() { Receiver = receiver, Target = target, Verdict = Summary?.Verdict };
 
     /// <error>The pipeline has a result that does not come from Test-DrReadiness.</error>
-    private static DrException MetricNotOfReadiness(string id) => DrException.Of(
+    private static DrException MetricNotOfReadiness(string id) => DrException.Refusal(
         DrErrorKind.InvalidInput,
         null,
         "Reading the pipeline",
         $"{id} is not a readiness check",
-        "Nothing was sent or written. Pipe the results of Test-DrReadiness.");
+        "Pipe the results of Test-DrReadiness.");
 }

@@ -127,12 +127,12 @@ public static class PrometheusFile
         value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
 
     /// <error>The file for the metrics exists, and has other content.</error>
-    private static DrException MetricFileForeign(string path) => DrException.Of(
+    private static DrException MetricFileForeign(string path) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         $"Writing the metrics to {path}",
         "the file exists, and does not hold metrics of this module",
-        "Nothing was changed. Choose a separate file, such as zabbixdr.prom.");
+        "Choose a separate file, such as zabbixdr.prom.");
 
     private sealed record Sample(string Name, long? Value, params (string Name, string Value)[] Labels);
 }

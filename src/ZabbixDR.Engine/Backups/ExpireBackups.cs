@@ -238,20 +238,20 @@ public sealed class ExpireBackups
         "Take another full backup first: Invoke-PgBackRestBackup Full.");
 
     /// <error>Nothing was removed, to keep the intact backup sets.</error>
-    private static DrException SoundBackupsNeeded(INode node, string tried, string why) => DrException.Of(
+    private static DrException SoundBackupsNeeded(INode node, string tried, string why) => DrException.Refusal(
         DrErrorKind.Busy,
         node.Name,
         tried,
-        $"{why}; nothing was removed",
+        why,
         "Repair the damaged relations (Get-PgBackRestBackup -Label lists the files). "
         + "Then take a full backup: Invoke-PgBackRestBackup Full.");
 
     /// <error>The sets to remove changed after the confirmation.</error>
-    private DrException ExpiryChanged(List<(int, string)> now) => DrException.Of(
+    private DrException ExpiryChanged(List<(int, string)> now) => DrException.Refusal(
         DrErrorKind.Busy,
         _node.Name,
         Title,
-        $"the sets to remove changed after the confirmation (now: {Named(now)}); nothing was removed",
+        $"the sets to remove changed after the confirmation (now: {Named(now)})",
         "Another process is using the repository. Try again.");
 
     /// <error>It could not be verified that pgBackRest removed exactly the listed sets.</error>

@@ -327,34 +327,33 @@ public sealed class InstallPgBackRestConfiguration
 
     /// <error>The node has a repository on Azure, GCS, SFTP or CIFS, and the topology gives it another type.</error>
     private static DrException RepositoryTypeDiffers(INode node, RepositorySettings repository, string type) =>
-        DrException.Of(
+        DrException.Refusal(
             DrErrorKind.Precondition,
             node.Name,
             "Preparing pgBackRest's configuration",
             $"repository {repository.Number} has the type {type} on the node, but {repository.Type.OptionValue()} in "
             + "the topology. Archiving would stop, and its backups would be inaccessible",
-            $"{HostOptions.TypeRemedy($"repo{repository.Number}-type", type)} Nothing was changed.");
+            HostOptions.TypeRemedy($"repo{repository.Number}-type", type));
 
     /// <error>The node's own configuration does not say how to reach a repository on Azure, GCS or SFTP.</error>
     private static DrException StorageOptionsMissing(
-        INode node, string path, RepositorySettings repository, string option) => DrException.Of(
+        INode node, string path, RepositorySettings repository, string option) => DrException.Refusal(
         DrErrorKind.Precondition,
         node.Name,
         "Preparing pgBackRest's configuration",
         $"{option} is not set on the node, and the topology has no key for it",
         $"Add the repo{repository.Number}-{repository.Type.OptionValue()}-* options to [global] in {path}, or bring "
-        + "the file back with Restore-DrConfiguration. Nothing was changed.");
+        + "the file back with Restore-DrConfiguration.");
 
     /// <error>Another pgBackRest configuration file sets an option to a different value.</error>
     private static DrException ConfigurationElsewhere(INode node, string path, ConfigurationEntry entry) =>
-        DrException.Of(
+        DrException.Refusal(
             DrErrorKind.Precondition,
             node.Name,
             "Preparing pgBackRest's configuration",
             $"{path} sets [{entry.Section}] {entry.Name} to a value that differs from the topology, "
             + "and the main file cannot override it",
-            $"Change it there to {entry}, remove it there, or correct {entry.Key} in the topology file. "
-            + "Nothing was changed.");
+            $"Change it there to {entry}, remove it there, or correct {entry.Key} in the topology file.");
 
     /// <error>pgBackRest rejected the new configuration file. The old one was restored.</error>
     private DrException ConfigurationNotTaken(DrException failure) => DrException.Of(

@@ -41,7 +41,7 @@ internal sealed class PatroniWork : IAsyncDisposable
         {
             foreach (var node in nodes)
             {
-                var changing = await deployment.Nodes.ChangingAsync(node, permit, cancellation).ConfigureAwait(false);
+                var changing = await deployment.Nodes.UntrackedAsync(node, permit, cancellation).ConfigureAwait(false);
                 var hold = await SharedHold.TakeAsync(changing, permit, limit, cancellation).ConfigureAwait(false);
                 work._holds.Add(hold);
             }

@@ -75,12 +75,12 @@ public sealed class PausePatroni
     }
 
     /// <error>No Patroni member can read the DCS.</error>
-    private static DrException ClusterUnread(PatroniCluster cluster) => DrException.Of(
+    private static DrException ClusterUnread(PatroniCluster cluster) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         $"Reading the cluster {cluster.Scope}",
         $"no member can read the DCS ({cluster.Reason})",
-        "Patroni stores the mode in the DCS: wait until Test-EtcdEndpoint shows etcd healthy. Nothing was changed.");
+        "Patroni stores the mode in the DCS: wait until Test-EtcdEndpoint shows etcd healthy.");
 
     /// <error>A member did not report the pause or the resume in time.</error>
     private DrException PauseUnseen(IEnumerable<string> unaware, TimeSpan limit) => DrException.Of(

@@ -55,28 +55,27 @@ public static class ResetGuard
         };
 
     /// <error>The replica cannot log in to the primary for replication, so it could not stream after a rebuild.</error>
-    private static DrException ReplicationLoginFails(string node, string error) => DrException.Of(
+    private static DrException ReplicationLoginFails(string node, string error) => DrException.Refusal(
         DrErrorKind.Precondition,
         node,
         Tried,
-        $"its replication login to the primary fails, and would still fail after a rebuild ({error}); "
-            + "nothing was changed",
+        $"its replication login to the primary fails, and would still fail after a rebuild ({error})",
         "Correct the password of postgresql.authentication.replication, pg_hba.conf, or network access to the "
             + "primary's port. The replica may then resume replication by itself.");
 
     /// <error>Patroni would rebuild the replica from a backup from which it cannot follow the primary.</error>
-    private static DrException BackupCannotFollow(string node, string fault) => DrException.Of(
+    private static DrException BackupCannotFollow(string node, string fault) => DrException.Refusal(
         DrErrorKind.Precondition,
         node,
         Tried,
-        $"Patroni would restore a backup, and {fault}; nothing was changed",
+        $"Patroni would restore a backup, and {fault}",
         "Run Invoke-PgBackRestBackup -Type Full first.");
 
     /// <error>The replica has WAL that neither the primary nor the archive has.</error>
-    private static DrException ReplicaHasUniqueWal(string node, string wal) => DrException.Of(
+    private static DrException ReplicaHasUniqueWal(string node, string wal) => DrException.Refusal(
         DrErrorKind.Precondition,
         node,
         Tried,
-        $"only this server has {wal}; nothing was changed",
+        $"only this server has {wal}",
         "Copy its data directory if anyone might need that WAL. Then repeat the command with -DiscardWal.");
 }

@@ -141,20 +141,20 @@ public sealed class ResetPatroniMember
     }
 
     /// <error>The member is the leader, which cannot be reinitialized.</error>
-    private static DrException LeaderNotReset(PatroniTarget target) => DrException.Of(
+    private static DrException LeaderNotReset(PatroniTarget target) => DrException.Refusal(
         DrErrorKind.Precondition,
         target.Node.Name,
         "Reinitializing the replica",
-        $"{target.Member.Name} is the leader, and the replicas are copied from its data; nothing was changed",
+        $"{target.Member.Name} is the leader, and the replicas are copied from its data",
         "Name a replica, or switch over to another member first (Invoke-PatroniSwitchover).")
         .Advising(RepairCmdlets.Switchover);
 
     /// <error>The cluster has no leader from which to reinitialize the replica.</error>
-    private static DrException NoLeaderToCopy(PatroniTarget target) => DrException.Of(
+    private static DrException NoLeaderToCopy(PatroniTarget target) => DrException.Refusal(
         DrErrorKind.Precondition,
         target.Node.Name,
         "Reinitializing the replica",
-        "the cluster has no leader to copy from, and this replica may have the only data left; nothing was changed",
+        "the cluster has no leader to copy from, and this replica may have the only data left",
         "Wait until Get-PatroniCluster shows a leader, or recover one first.");
 
     /// <error>The reinitialized replica did not start streaming in time.</error>

@@ -133,12 +133,12 @@ public sealed class RestartPatroniMember
 
     /// <summary>The error for a command without a member.</summary>
     /// <error>No member to restart was named, and -Pending is missing.</error>
-    public static DrException MemberUnset() => DrException.Of(
+    public static DrException MemberUnset() => DrException.Refusal(
         DrErrorKind.InvalidInput,
         null,
         "Restarting members of the Patroni cluster",
         "no member is named",
-        "Name the members, or use -Pending for all members with a pending restart. Nothing was changed.");
+        "Name the members, or use -Pending for all members with a pending restart.");
 
     /// <error>The leader was not restarted, because -IncludeLeader is missing.</error>
     private static DrException LeaderSpared(PatroniTarget target) => DrException.Of(

@@ -263,43 +263,42 @@ public sealed class SwitchPatroniOver
     };
 
     /// <error>The named member cannot take over in a switchover.</error>
-    private static DrException CandidateUnfit(PatroniTarget target, string reason) => DrException.Of(
+    private static DrException CandidateUnfit(PatroniTarget target, string reason) => DrException.Refusal(
         DrErrorKind.Precondition,
         target.Node.Name,
         $"Switching over to {target.Member.Name}",
-        $"{reason}; nothing was changed",
+        reason,
         target.Member.Role is PatroniRole.Leader or PatroniRole.StandbyLeader
             ? "Name another member. Without -Candidate, the best standby takes over."
             : "Wait until Get-PatroniCluster shows it streaming (as SyncStandby, in synchronous mode), or name another "
                 + "-Candidate.");
 
     /// <error>The candidate lacks software that Zabbix's database needs.</error>
-    private static DrException CandidateCannotServe(PatroniTarget target, string reason) => DrException.Of(
+    private static DrException CandidateCannotServe(PatroniTarget target, string reason) => DrException.Refusal(
         DrErrorKind.Precondition,
         target.Node.Name,
         $"Switching over to {target.Member.Name}",
-        $"Zabbix could not work there: {reason}; nothing was changed",
+        $"Zabbix could not work there: {reason}",
         "Install the primary's packages there, in the same version and edition, and restart PostgreSQL.");
 
     /// <error>No member can take over in a switchover.</error>
     private static DrException NoCandidate(PatroniCluster cluster)
     {
         var reasons = cluster.Members.Select(member => $"{member.Name}: {Unfitness(cluster, member)}");
-        return DrException.Of(
+        return DrException.Refusal(
             DrErrorKind.Precondition,
             null,
             $"Looking for a member of {cluster.Scope} that can take over",
-            $"there is none ({string.Join("; ", reasons)}); nothing was changed",
+            $"there is none ({string.Join("; ", reasons)})",
             "Wait until Get-PatroniCluster shows a streaming standby (a synchronous one, in synchronous mode).");
     }
 
     /// <error>The leader key in the DCS does not name the server that is the primary.</error>
-    private static DrException LeaderUnclear(PatroniCluster cluster, PrimaryNode primary) => DrException.Of(
+    private static DrException LeaderUnclear(PatroniCluster cluster, PrimaryNode primary) => DrException.Refusal(
         DrErrorKind.Precondition,
         primary.Node.Name,
         "Switching over",
-        $"{primary.Node.Name} is the primary, but the leader key in the DCS names {cluster.Leader ?? "nobody"}; "
-        + "nothing was changed",
+        $"{primary.Node.Name} is the primary, but the leader key in the DCS names {cluster.Leader ?? "nobody"}",
         "Wait until Get-PatroniCluster shows one leader. Check etcd with Get-EtcdMember.");
 
     /// <error>Patroni reports a new leader, but PostgreSQL does not confirm it as the primary.</error>

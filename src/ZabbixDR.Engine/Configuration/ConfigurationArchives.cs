@@ -331,12 +331,12 @@ public sealed class ConfigurationArchives
 
     /// <error>The configuration archive belongs to another deployment.</error>
     private static DrException ConfigurationOfOtherDeployment(string deployment, string archived, string path) =>
-        DrException.Of(
+        DrException.Refusal(
             DrErrorKind.Precondition,
             null,
             $"Reading {path}",
             $"it is an archive of the deployment {archived}, but the topology file describes {deployment}",
-            "Nothing was changed. Choose an archive of this deployment (Get-DrConfigurationBackup). "
+            "Choose an archive of this deployment (Get-DrConfigurationBackup). "
                 + "If the deployment was renamed, first set its old name in the topology file.");
 
     /// <error>The directory has no configuration archive of this deployment.</error>

@@ -6,6 +6,7 @@ namespace ZabbixDR.Engine;
 /// <summary>
 /// Every failure of the engine. The message states what was tried, on which node, what came back and what to do.
 /// The id is the name of the method that creates the exception, so ids are stable and cannot be mistyped.
+/// What was changed is not in the message, which other errors, warnings and journals quote: see <see cref="ForUser"/>.
 /// </summary>
 public sealed class DrException : Exception
 {
@@ -16,6 +17,7 @@ public sealed class DrException : Exception
         Kind = kind;
         Node = node;
         Remedy = remedy;
+        Text = message;
     }
 
     /// <summary>The stable id, such as <c>NodeUnreachable</c>.</summary>
@@ -27,11 +29,20 @@ public sealed class DrException : Exception
     /// <summary>The affected node; null if there is none.</summary>
     public string? Node { get; }
 
-    /// <summary>What the user should do. The message ends with it.</summary>
+    /// <summary>What the user should do.</summary>
     public string Remedy { get; }
 
     /// <summary>The message without the remedy and the last full stop, for an error that lists several.</summary>
-    public string Finding => Message[..^Remedy.Length].TrimEnd().TrimEnd('.');
+    public string Finding => Text[..^Remedy.Length].TrimEnd().TrimEnd('.');
+
+    /// <summary>The first line of the finding, without the details that a program has printed below it.</summary>
+    internal string Headline => Finding.Split('\n')[0];
+
+    /// <summary>The finding and the remedy. Only the message of <see cref="ForUser"/> says more.</summary>
+    internal string Text { get; private set; }
+
+    /// <summary>What was changed; null if the error does not know it.</summary>
+    internal ChangeReport? Changed { get; private set; }
 
     /// <summary>What was tried, as a noun phrase.</summary>
     internal string Tried { get; private init; } = "";
@@ -97,13 +108,25 @@ public sealed class DrException : Exception
     {
         var place = node is null ? "" : $" on {node}";
         var finding = SafeText.Of($"{tried}{place} failed: {Sentence(cameBack)}");
-        var action = SafeText.Of(remedy);
-        return new DrException(id, kind, node, $"{finding} {action}", action, cause)
+        var action = SafeText.Of(remedy).TrimEnd();
+        return new DrException(id, kind, node, $"{finding} {action}".TrimEnd(), action, cause)
         {
             Tried = tried,
             CameBack = SafeText.Of(cameBack),
         };
     }
+
+    /// <summary>Creates the exception of work that has failed without changing anything.</summary>
+    /// <inheritdoc cref="Of" path="/param"/>
+    public static DrException Refusal(
+        DrErrorKind kind,
+        string? node,
+        string tried,
+        string cameBack,
+        string remedy,
+        Exception? cause = null,
+        [CallerMemberName] string id = "") =>
+        Of(kind, node, tried, cameBack, remedy, cause, id).After(ChangeReport.Nothing);
 
     /// <summary>Creates an exception whose one sentence says all. The name of the calling method is its id.</summary>
     public static DrException Saying(DrErrorKind kind, string sentence, [CallerMemberName] string id = "")
@@ -118,21 +141,41 @@ public sealed class DrException : Exception
         ? LocalOperationFailed(tried, cause)
         : InternalError(null, cause, tried);
 
+    /// <summary>The error as the command ends with it: its last sentence says what was changed.</summary>
+    /// <param name="hasChanged">Whether other work of the command has changed something.</param>
+    public DrException ForUser(bool hasChanged)
+    {
+        if (Changed is null || (hasChanged && Changed.IsNothing))
+        {
+            return this;
+        }
+
+        // The remedy may end with a command to paste.
+        var gap = Text.EndsWith('.') && !Text.Contains('\n', StringComparison.Ordinal) ? ' ' : '\n';
+        var shown = Copy(Node, $"{Text}{gap}{Changed.Sentence}", Remedy);
+        shown.Text = Text;
+        return shown;
+    }
+
     /// <summary>The same failure, with the name of the node that it makes unreachable.</summary>
-    internal DrException At(string node) => Copy(node, $"{node}: {Message}", Remedy);
+    internal DrException At(string node) => Copy(node, $"{node}: {Text}", Remedy);
 
     /// <summary>The same failure as that of a node, though it did not happen there.</summary>
-    internal DrException For(string node) => Copy(node, Message, Remedy);
+    internal DrException For(string node) => Copy(node, Text, Remedy);
 
     /// <summary>The same failure with another sentence about what to do.</summary>
-    internal DrException With(string remedy) => Copy(Node, $"{Message} {remedy}", $"{Remedy} {remedy}");
+    internal DrException With(string remedy) => Copy(Node, $"{Text} {remedy}", $"{Remedy} {remedy}".TrimStart());
 
     /// <summary>The same failure with another remedy in place of its own.</summary>
     internal DrException WithOnly(string remedy) => Copy(Node, $"{Finding}. {remedy}", remedy);
 
-    /// <summary>The same refusal for a command that has changed something before it.</summary>
-    internal DrException AfterChange(string changed) =>
-        WithOnly($"{changed} {Remedy.Replace("Nothing was changed.", "", StringComparison.Ordinal).Trim()}".TrimEnd());
+    /// <summary>The same failure, with what was changed before it.</summary>
+    internal DrException After(ChangeReport changed)
+    {
+        var copy = Copy(Node, Text, Remedy);
+        copy.Changed = changed;
+        return copy;
+    }
 
     /// <summary>Sets <see cref="AdvisedCmdlets"/> of a new error.</summary>
     internal DrException Advising(params string[] cmdlets)
@@ -232,6 +275,7 @@ public sealed class DrException : Exception
             Tried = Tried,
             CameBack = CameBack,
             Cause = Cause,
+            Changed = Changed,
             EndsRun = EndsRun,
             WasConnected = WasConnected,
             IsOfRoute = IsOfRoute,

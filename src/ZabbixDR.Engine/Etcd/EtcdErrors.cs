@@ -138,12 +138,12 @@ internal static class EtcdErrors
     }
 
     /// <error>Split brain of etcd: there are two clusters, and each can elect a primary.</error>
-    public static DrException EtcdSplit(string tried, IEnumerable<string> second) => DrException.Of(
+    public static DrException EtcdSplit(string tried, IEnumerable<string> second) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         tried,
         $"there are two etcd clusters, and {string.Join(", ", second)} can elect a primary of their own",
-        "Get-DrScenario shows what to stop. Nothing was changed.");
+        "Get-DrScenario shows what to stop.");
 
     /// <error>The etcd cluster has no member with this id, name or node.</error>
     public static DrException EtcdMemberUnknown(string member, IEnumerable<EtcdMember> members) => DrException.Of(
@@ -154,12 +154,12 @@ internal static class EtcdErrors
         $"It has: {string.Join(", ", members.Select(one => $"{QuorumRules.Show(one)} ({one.Id})"))}.");
 
     /// <error>More than one of the etcd members to remove is a healthy voter.</error>
-    public static DrException EtcdVotersHealthy(IEnumerable<EtcdMember> members) => DrException.Of(
+    public static DrException EtcdVotersHealthy(IEnumerable<EtcdMember> members) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         "Preparing to remove members of etcd",
         $"several of them are healthy voters: {string.Join(", ", members.Select(QuorumRules.Show))}",
-        "Nothing was changed. Remove one healthy voter at a time, and run Test-EtcdEndpoint in between.");
+        "Remove one healthy voter at a time, and run Test-EtcdEndpoint in between.");
 
     /// <error>The node is already a voter of the etcd cluster.</error>
     public static DrException EtcdMemberExists(string node, EtcdMember member) => DrException.Of(

@@ -19,6 +19,9 @@ public sealed class ChangePermit
     /// <summary>The cmdlet that the user has typed; null if it is not known.</summary>
     public string? Command { get; }
 
+    /// <summary>Whether the work has changed something that stays. No later error of the command may deny it.</summary>
+    public bool HasChanged { get; private set; }
+
     /// <summary>How long the work has waited for the user's answers so far.</summary>
     internal TimeSpan Waited => _answered + _openQuestion.Elapsed;
 
@@ -31,6 +34,9 @@ public sealed class ChangePermit
     public static ChangePermit AfterConsent(
         string reason, Func<UserQuestion, Task<UserAnswer>>? ask = null, string? command = null) =>
         new(reason, ask, command);
+
+    /// <summary>Sets <see cref="HasChanged"/>.</summary>
+    public void NoteChange() => HasChanged = true;
 
     /// <summary>Asks the user whether to go on, with what was found since the consent.</summary>
     public async Task<UserAnswer> AskAgainAsync(UserQuestion question)

@@ -13,4 +13,7 @@ public sealed record ChangingCommand : NodeCommand
         : base(program, arguments)
     {
     }
+
+    /// <summary>Whether it only prepares a change, and leaves nothing that the user would notice.</summary>
+    internal bool IsPreparatory { get; init; }
 }

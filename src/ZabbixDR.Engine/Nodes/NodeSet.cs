@@ -65,7 +65,14 @@ public sealed class NodeSet : IAsyncDisposable
     /// <param name="permit">The consent to the change.</param>
     /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of <see cref="NodeIdentity.ProveAsync"/>.</exception>
-    public async Task<IChangingNode> ChangingAsync(INode node, ChangePermit permit, CancellationToken cancellation)
+    public async Task<IChangingNode> ChangingAsync(INode node, ChangePermit permit, CancellationToken cancellation) =>
+        new PermittedNode(await UntrackedAsync(node, permit, cancellation).ConfigureAwait(false), permit);
+
+    /// <summary>
+    /// As <see cref="ChangingAsync"/>, for locks, temporary copies and transactions that may be rolled back. The caller
+    /// notes in the permit what stays.
+    /// </summary>
+    internal async Task<IChangingNode> UntrackedAsync(INode node, ChangePermit permit, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(permit);
         await NodeIdentity.ProveAsync(node, cancellation).ConfigureAwait(false);

@@ -80,13 +80,12 @@ internal static class PrimaryRules
     }
 
     /// <error>Split brain: more than one server accepts writes, so the recovery does not start.</error>
-    private static DrException SeveralServersWrite(IEnumerable<string> servers) => DrException.Of(
+    private static DrException SeveralServersWrite(IEnumerable<string> servers) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         "Finding the primary",
         $"more than one server accepts writes: {string.Join(", ", servers)}",
-        "This is a split brain. Fence all but the correct primary immediately: their data diverges with every write. "
-            + "Nothing was changed.");
+        "This is a split brain. Fence all but the correct primary immediately: their data diverges with every write.");
 
     /// <error>No node is a running primary.</error>
     private static DrException NoPrimary(IReadOnlyList<ServerReading> servers)

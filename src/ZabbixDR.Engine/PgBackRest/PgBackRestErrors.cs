@@ -141,13 +141,14 @@ internal static partial class PgBackRestErrors
     /// <error>pgBackRest cannot read the stanza in a repository.</error>
     public static DrException RepositoryUnreadable(string node, string stanza, int repository, string message)
     {
+        var isStale = Has(message, "Stale file handle");
         var (kind, remedy) = message switch
         {
             _ when IsOfHostKey(message) => (DrErrorKind.Remote, CheckHostKey),
             _ when Has(message, "Permission denied (") => (DrErrorKind.Permission, CheckLogin),
             _ when IsNotGranted(message) => (DrErrorKind.Permission, CheckGrant),
             _ when IsOfTls(message) => (DrErrorKind.Remote, CheckCertificates),
-            _ when Has(message, "Stale file handle") => (DrErrorKind.Remote, MountAgain),
+            _ when isStale => (DrErrorKind.Remote, MountAgain),
             _ when IsUndeciphered(message) => (DrErrorKind.Authentication, CheckPassphrase),
             _ when IsRefused(message) => (DrErrorKind.Authentication, CheckKeys),
             _ when Has(message, "Permission denied") =>
@@ -155,10 +156,11 @@ internal static partial class PgBackRestErrors
             _ when IsSilent(message) => (DrErrorKind.Unreachable, CheckConnection),
             _ => (DrErrorKind.Remote, "The message is from pgBackRest."),
         };
-        var found = remedy == CheckPassphrase ? $"the passphrase does not decrypt it: {message}" : message;
+        var isOfPassphrase = kind == DrErrorKind.Authentication && IsUndeciphered(message);
+        var found = isOfPassphrase ? $"the passphrase does not decrypt it: {message}" : message;
         return DrException.Of(
             kind, node, $"Reading the stanza {stanza} in {Named(repository)}", Printable(found), remedy)
-            .Advising(remedy == MountAgain ? [RepairCmdlets.Dismount, RepairCmdlets.Mount] : []).OfProgram(message);
+            .Advising(isStale ? [RepairCmdlets.Dismount, RepairCmdlets.Mount] : []).OfProgram(message);
     }
 
     public static bool IsOfPassphrase(DrException failure) =>

@@ -8,11 +8,10 @@ internal static class OutdatedRun
     public static bool IsOne(DrPlan plan) => plan.Steps.Any(step => step.GetType() == typeof(DrPlanStep));
 
     private static string Finding(DrPlan plan) =>
-        $"version {plan.ModuleVersion} of the module started it, with steps that this version cannot run. "
-        + "Nothing was changed";
+        $"version {plan.ModuleVersion} of the module started it, with steps that this version cannot run";
 
     /// <error>The plan has a format that this version cannot run.</error>
-    public static DrException PlanOutdated(DrPlan plan) => DrException.Of(
+    public static DrException PlanOutdated(DrPlan plan) => DrException.Refusal(
         DrErrorKind.InvalidInput,
         null,
         $"Resuming the run {plan.Id}",
@@ -26,7 +25,7 @@ internal static class OutdatedRun
         var plan = history.Plan;
         var byHand = plan.Steps.Where(history.HasBegun).Reverse()
             .Select(step => $"\n  {step.Node ?? "cluster"}: {step.What}. Undo: {step.Undo}");
-        return DrException.Of(
+        return DrException.Refusal(
             DrErrorKind.InvalidInput,
             null,
             $"Planning the undo of run {plan.Id}",

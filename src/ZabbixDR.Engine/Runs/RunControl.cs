@@ -150,7 +150,17 @@ public static class RunControl
                 : null,
             Measure = stop => MeasureAsync(deployment, nodes, history, stop),
         };
-        return await executor.RunAsync(messages, cancellation).ConfigureAwait(false);
+        try
+        {
+            return await executor.RunAsync(messages, cancellation).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (history.HasChangedAnything || history.HasSucceeded)
+            {
+                permit.NoteChange();
+            }
+        }
 
         async Task<RunLeftovers> ObserveAsync(CancellationToken stop)
         {

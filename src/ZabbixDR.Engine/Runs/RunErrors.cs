@@ -41,8 +41,8 @@ internal sealed class RunErrors(RunHistory history)
             step?.Node ?? failure.Node,
             Tried(step),
             Cause(step, failure),
-            $"Nothing that is in use was changed. {release} {next?.Advise(next.Command) ?? again}",
-            failure);
+            $"{release} {next?.Advise(next.Command) ?? again}",
+            failure).After(ChangeReport.NothingInUse);
     }
 
     /// <summary>The message after Ctrl+C. Unless a step has failed too, there is no cause to fix.</summary>

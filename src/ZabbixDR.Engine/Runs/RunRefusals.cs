@@ -8,7 +8,7 @@ namespace ZabbixDR.Engine.Runs;
 internal static class RunRefusals
 {
     private const string ByHand = "To undo it by hand, follow the Undo text of each step in the plan.";
-    private const string WayOn = "Nothing was changed. Get-DrScenario names the next command.";
+    private const string WayOn = "Get-DrScenario names the next command.";
 
     /// <error>Another run is rolling this run back, or has done so.</error>
     public static DrException RunUndone(string run, string undo) => DrException.Of(
@@ -32,7 +32,7 @@ internal static class RunRefusals
         DrErrorKind.Precondition, null, $"Checking the run {run}", "it has already succeeded", "Get-DrRun shows it.");
 
     /// <error>An operator has abandoned the run, so it cannot be resumed.</error>
-    public static DrException RunAbandoned(JournalLine line) => DrException.Of(
+    public static DrException RunAbandoned(JournalLine line) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         $"Resuming the run {line.Run}",
@@ -40,7 +40,7 @@ internal static class RunRefusals
         WayOn);
 
     /// <error>A later run or a new primary has superseded the run. Its steps could destroy newer data.</error>
-    public static DrException RunOvertaken(string run, Overtaking overtaking) => DrException.Of(
+    public static DrException RunOvertaken(string run, Overtaking overtaking) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         $"Checking the run {run}",
@@ -57,7 +57,7 @@ internal static class RunRefusals
             + $"Get-DrRun {run} shows its error, which says what to do afterwards.");
 
     /// <error>A host of the run was replaced, and has none of the changes that the run made there.</error>
-    public static DrException RunHostReplaced(string run, string node) => DrException.Of(
+    public static DrException RunHostReplaced(string run, string node) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         $"Resuming the run {run}",
@@ -65,7 +65,7 @@ internal static class RunRefusals
         WayOn);
 
     /// <error>A node that the run leaves out as fenced answers again.</error>
-    public static DrException FencedNodeIsBack(string run, string node) => DrException.Of(
+    public static DrException FencedNodeIsBack(string run, string node) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         $"Resuming the run {run}",
@@ -81,15 +81,15 @@ internal static class RunRefusals
         advice);
 
     /// <error>The resumed run would lose more than its operator has agreed to, and -AcceptLoss is missing.</error>
-    public static DrException LossHasGrown(string run, string loss, RunOptions options) => DrException.Of(
+    public static DrException LossHasGrown(string run, string loss, RunOptions options) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         $"Resuming the run {run}",
         $"it would lose more than was agreed to: {loss}",
-        $"Nothing was changed. To accept that, add -AcceptLoss. Otherwise run {options.Undo ?? options.Abandon}.");
+        $"To accept that, add -AcceptLoss. Otherwise run {options.Undo ?? options.Abandon}.");
 
     /// <error>The undo would wait for a primary, and etcd has no quorum.</error>
-    public static DrException UndoNeedsQuorum(string run) => DrException.Of(
+    public static DrException UndoNeedsQuorum(string run) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         $"Planning the undo of run {run}",

@@ -62,10 +62,10 @@ internal sealed class CronTimers(string deployment) : JobTimers(deployment)
     }
 
     /// <error>Neither systemd nor cron is running on the host.</error>
-    private static DrException SchedulerMissing(INode node) => DrException.Of(
+    private static DrException SchedulerMissing(INode node) => DrException.Refusal(
         DrErrorKind.Precondition,
         node.Name,
         "Installing the schedule",
         "neither systemd nor cron is running there",
-        "Install and start cron. Nothing was changed.");
+        "Install and start cron.");
 }

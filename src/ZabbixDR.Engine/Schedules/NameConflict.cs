@@ -37,11 +37,11 @@ internal sealed record NameConflict(DrTopology Own, string OtherFile)
     }
 
     /// <error>The management host has the scheduled jobs of another deployment with the same name.</error>
-    public DrException DeploymentNameInUse() => DrException.Of(
+    public DrException DeploymentNameInUse() => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         "Planning the schedule",
         Finding,
-        $"Nothing was changed. Give this deployment another name in {Own.Path}, connect again, and repeat the "
+        $"Give this deployment another name in {Own.Path}, connect again, and repeat the "
             + "command. If the other topology file is outdated, delete it instead.");
 }

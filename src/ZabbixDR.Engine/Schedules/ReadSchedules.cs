@@ -162,12 +162,12 @@ public static class ReadSchedules
 
     /// <error>The node has no scheduled jobs.</error>
     private static DrException NodeWithoutJobs(
-        DeploymentSession deployment, INode idle, IEnumerable<INode> others) => DrException.Of(
+        DeploymentSession deployment, INode idle, IEnumerable<INode> others) => DrException.Refusal(
         DrErrorKind.InvalidInput,
         idle.Name,
         "Looking for scheduled jobs",
         "this node has none",
-        $"Nothing was changed. These hosts have jobs: {string.Join(", ", others.Select(node => node.Name))}. Jobs that "
+        $"These hosts have jobs: {string.Join(", ", others.Select(node => node.Name))}. Jobs that "
             + $"need the module run on the machine where you install them, currently {deployment.Nodes.Here.Name}.");
 
     /// <error>The deployment's name cannot be part of a systemd unit's name.</error>

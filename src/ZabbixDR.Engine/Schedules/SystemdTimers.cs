@@ -143,10 +143,10 @@ internal sealed class SystemdTimers(string deployment) : JobTimers(deployment)
         """;
 
     /// <error>systemd rejects a time in the schedule, or that time never occurs.</error>
-    private static DrException ScheduleTimeInvalid(INode node, string time, string said) => DrException.Of(
+    private static DrException ScheduleTimeInvalid(INode node, string time, string said) => DrException.Refusal(
         DrErrorKind.InvalidInput,
         node.Name,
         $"Reading the time '{time}' in the schedule",
         said,
-        "Correct it in the schedule section of the topology file: see systemd.time(7). Nothing was changed.");
+        "Correct it in the schedule section of the topology file: see systemd.time(7).");
 }

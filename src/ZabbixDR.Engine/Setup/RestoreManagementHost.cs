@@ -244,10 +244,10 @@ public sealed class RestoreManagementHost : IAsyncDisposable
     }
 
     /// <error>The folder has a file of that name with different content. Nothing is overwritten.</error>
-    private static DrException ManagementFileExists(List<string> paths) => DrException.Of(
+    private static DrException ManagementFileExists(List<string> paths) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         "Writing the topology's folder",
         $"these files exist with different content: {NameList.Of(paths, 5)}",
-        "Choose another folder. Nothing was written.");
+        "Choose another folder.");
 }

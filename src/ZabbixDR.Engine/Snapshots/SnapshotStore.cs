@@ -52,12 +52,12 @@ public sealed class SnapshotStore(DeploymentSession deployment, string directory
 
     /// <summary>The error for an object from the pipeline that is not a snapshot.</summary>
     /// <error>The piped object names no etcd snapshot.</error>
-    public static DrException EtcdSnapshotUnnamed() => DrException.Of(
+    public static DrException EtcdSnapshotUnnamed() => DrException.Refusal(
         DrErrorKind.InvalidInput,
         null,
         "Reading the pipeline",
         "the object has no property Path or FullName, so it does not name a snapshot",
-        "Nothing was changed. Pipe the output of Get-EtcdSnapshot or Get-ChildItem.");
+        "Pipe the output of Get-EtcdSnapshot or Get-ChildItem.");
 
     /// <summary>The error for a name that no snapshot has.</summary>
     /// <error>None of the locations searched has an etcd snapshot with this name.</error>

@@ -81,12 +81,12 @@ internal sealed record ZabbixContent(string Version, string Hosts, string Items,
     /// <param name="node">The node of the server.</param>
     /// <param name="database">The database.</param>
     /// <error>The database has none of Zabbix's tables, or their owner may not log in.</error>
-    public static DrException ZabbixTablesMissing(INode node, string database) => DrException.Of(
+    public static DrException ZabbixTablesMissing(INode node, string database) => DrException.Refusal(
         DrErrorKind.InvalidData,
         node.Name,
         $"Reading database {database}",
         $"it {NotThere}",
-        "Check postgres.database in the topology file. Nothing was changed.");
+        "Check postgres.database in the topology file.");
 
     /// <error>Zabbix's tables do not have the expected form.</error>
     // The tables' owner could put views in their place.

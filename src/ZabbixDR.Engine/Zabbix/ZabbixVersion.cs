@@ -54,7 +54,8 @@ internal static class ZabbixVersion
             .ConfigureAwait(false);
         if (failure is not null && !IsDamage(failure))
         {
-            throw failure.With($"Zabbix's version could not be checked, so nothing was changed. Try again. {instead}");
+            throw failure.With($"Zabbix's version could not be checked. Try again. {instead}")
+                .After(ChangeReport.Nothing);
         }
 
         if (version is not null && !IsKnown(version))
@@ -70,10 +71,10 @@ internal static class ZabbixVersion
     };
 
     /// <error>The command writes to Zabbix's tables, and does not know the schema of this version.</error>
-    private static DrException ZabbixVersionUnknown(INode node, Version version, string instead) => DrException.Of(
+    private static DrException ZabbixVersionUnknown(INode node, Version version, string instead) => DrException.Refusal(
         DrErrorKind.Precondition,
         node.Name,
         "Checking the version of Zabbix's database",
         $"it is {version}, but this version of ZabbixDR knows the tables of {Known}",
-        $"Upgrade ZabbixDR. {instead} Nothing was changed.");
+        $"Upgrade ZabbixDR. {instead}");
 }

@@ -46,7 +46,7 @@ public abstract partial class AsyncCmdlet
     /// <param name="action">What would be done to it.</param>
     protected ChangePermit? AskToChange(string target, string action) =>
         Ask(() => ShouldProcess(target, action))
-            ? ChangePermit.AfterConsent($"{action}: {target}", command: MyInvocation.MyCommand?.Name)
+            ? Keep(ChangePermit.AfterConsent($"{action}: {target}", command: MyInvocation.MyCommand?.Name))
             : null;
 
     /// <summary>
@@ -163,7 +163,13 @@ public abstract partial class AsyncCmdlet
         && Confirmation.IsNeeded(this, MyInvocation, GetVariableValue, ConfirmImpact.High);
 
     private ChangePermit Permit(string title) =>
-        ChangePermit.AfterConsent(title, new QuestionsOfRun(this).AskAsync, MyInvocation.MyCommand?.Name);
+        Keep(ChangePermit.AfterConsent(title, new QuestionsOfRun(this).AskAsync, MyInvocation.MyCommand?.Name));
+
+    private ChangePermit Keep(ChangePermit permit)
+    {
+        _permits.Add(permit);
+        return permit;
+    }
 
     // On a screen it begins below "What if:", for which its lines have no room.
     private string Everything(UserQuestion question) =>
@@ -197,11 +203,11 @@ public abstract partial class AsyncCmdlet
 
     /// <error>The command needs a confirmation, and the session cannot ask for one.</error>
     private static DrException NobodyToAnswer(string reason, Exception? cause, string answer = "-Confirm:$false") =>
-        DrException.Of(
+        DrException.Refusal(
             DrErrorKind.Precondition,
             null,
             "Asking for confirmation",
             reason,
-            $"Nothing was changed. Use -WhatIf to see what would be done, then run the command with {answer}.",
+            $"Use -WhatIf to see what would be done, then run the command with {answer}.",
             cause);
 }

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Management.Automation;
 using System.Management.Automation.Host;
 using ZabbixDR.Engine;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Pipeline.Output;
 using ZabbixDR.Pipeline.Parameters;
@@ -18,6 +19,7 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
     private readonly CancellationTokenSource _stop = new();
     private readonly Queue<string> _tasks = [];
     private readonly Queue<DrException> _lastFailures = new();
+    private readonly List<ChangePermit> _permits = [];
     private PipelineProgress? _progress;
     private int _inputs;
     private object?[] _first = [];
@@ -85,7 +87,7 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
         // Fail also if there was no question: otherwise a schedule would work for a week and then fail.
         if (_cannotAsk)
         {
-            ThrowTerminatingError(ErrorRecords.From(NobodyToAnswer(NoScreen, null)));
+            ThrowTerminatingError(RecordOf(NobodyToAnswer(NoScreen, null)));
         }
     }
 
@@ -145,7 +147,7 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
     protected void SayLast(string task) => _tasks.Enqueue(task);
 
     /// <summary>Writes the error of one item. The other items continue.</summary>
-    protected void WriteFailure(DrException failure) => WriteError(ErrorRecords.From(failure));
+    protected void WriteFailure(DrException failure) => WriteError(RecordOf(failure));
 
     /// <summary>
     /// Writes errors after the rest of the work. With <c>-ErrorAction Stop</c>, the first error ends the command.
@@ -181,16 +183,21 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
         }
     }
 
+    private protected ErrorRecord RecordOf(DrException failure) => ErrorRecords.From(ForUser(failure));
+
+    // Only the command knows whether an earlier node, run or pipeline object has already changed something.
+    private DrException ForUser(DrException failure) => failure.ForUser(_permits.Exists(one => one.HasChanged));
+
     private object?[] BoundValues() =>
         [.. MyInvocation.BoundParameters.Keys.Select(name => GetType().GetProperty(name)?.GetValue(this))];
 
     /// <error>The pipeline has several objects, and the command accepts one.</error>
-    private DrException SeveralInputs() => DrException.Of(
+    private DrException SeveralInputs() => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         "Reading the pipeline",
         "it contains several objects, and this command accepts only one",
-        $"Nothing was changed. {SeveralInputsRemedy}");
+        SeveralInputsRemedy);
 
     private void Run(Func<CancellationToken, Task> body)
     {
@@ -202,24 +209,25 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
         {
             if (stopped is RunStoppedException)
             {
-                WarnOnHost(stopped.Message);
+                var told = stopped.InnerException as DrException;
+                WarnOnHost(told is null || ForUser(told) == told ? stopped.Message : ForUser(told).Message);
             }
 
             throw new PipelineStoppedException();
         }
         catch (DrException failure) when (ErrorRecords.EndsThePipeline(failure))
         {
-            ThrowTerminatingError(ErrorRecords.From(failure));
+            ThrowTerminatingError(RecordOf(failure));
         }
         catch (DrException failure)
         {
-            WriteError(ErrorRecords.From(failure));
+            WriteError(RecordOf(failure));
         }
         catch (Exception error) when (
             error is not (IContainsErrorRecord or FlowControlException or HaltCommandException))
         {
             var activity = _progress?.Activity ?? $"Running {MyInvocation.MyCommand.Name}";
-            ThrowTerminatingError(ErrorRecords.From(DrException.Unexpected(activity, error)));
+            ThrowTerminatingError(RecordOf(DrException.Unexpected(activity, error)));
         }
     }
 

@@ -1,7 +1,9 @@
+using ZabbixDR.Engine.Patroni.Rest;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Recovery.Everything;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Tests.Nodes;
 using ZabbixDR.Engine.Tests.Time;
 
 namespace ZabbixDR.Engine.Tests.Runs;
@@ -198,6 +200,24 @@ public sealed class RunExecutorTests
         Assert.Empty(world.Violations);
     }
 
+    [Fact]
+    public async Task A_refusal_in_a_run_that_has_changed_something_does_not_say_that_nothing_was_changed()
+    {
+        var world = new SimulatedWorld(1);
+        var call = new PatroniCall(HttpMethod.Patch, "config", "Trying", null, TimeSpan.FromSeconds(1));
+        var refusal = PatroniRefusals.From(LocalNode.Here(), call, new PatroniAnswer(400, "Bad Request"));
+        var history = RunHistory.Begin(Plan("one", 3));
+        var executor = new RunExecutor(
+            new FailingRunbook(world, "step-2") { Failure = refusal }.Work, history, world, world, _ => { });
+
+        var error = await Assert.ThrowsAsync<DrException>(() => executor.RunAsync(null, CancellationToken.None));
+
+        Assert.Contains("Patroni rejected the request", error.Message, StringComparison.Ordinal);
+        Assert.All(
+            history.Lines.Select(line => line.Detail ?? "").Append(error.ForUser(hasChanged: false).Message),
+            text => Assert.DoesNotContain("was changed", text, StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -223,8 +243,9 @@ public sealed class RunExecutorTests
 
         var error = await Assert.ThrowsAnyAsync<Exception>(() => executor.RunAsync(null, stop.Token));
 
-        Assert.Contains(
-            "Nothing that is in use was changed. The lock is released.", error.Message, StringComparison.Ordinal);
+        var told = (DrException)(isStopped ? error.InnerException! : error);
+        Assert.Matches(
+            "The lock is released. .* Nothing that is in use was changed.$", told.ForUser(hasChanged: false).Message);
         Assert.DoesNotContain("DrRun", error.Message, StringComparison.Ordinal);
         Assert.Null(world.Holder);
         Assert.Equal(DrRunStatus.Abandoned, world.Journal(fromElsewhere: true)!.Describe().Status);
@@ -366,13 +387,15 @@ public sealed class RunExecutorTests
     {
         public string Remedy { get; init; } = "Run Mount-PgBackRestRepository.";
 
+        public DrException? Failure { get; init; }
+
         public IStepWork Work(DrPlanStep step) => step.Id == failing ? this : world.Work(step);
 
         public Task<StepState> LookAsync(CancellationToken cancellation) =>
             Task.FromResult(StepState.NotDone("it is not done"));
 
         public Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
-            throw DrException.Of(kind, "node-2", "Doing it", "it cannot be", Remedy, id: id)
+            throw Failure ?? DrException.Of(kind, "node-2", "Doing it", "it cannot be", Remedy, id: id)
                 .Advising(RepairCmdlets.Mount);
     }
 }

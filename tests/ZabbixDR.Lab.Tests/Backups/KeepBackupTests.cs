@@ -80,11 +80,11 @@ public sealed class KeepBackupTests(LabFixture fixture, ITestOutputHelper output
 
         await ExpectAsync("Invoke-PgBackRestBackup Full", "the retention { full: 1, diff: 3, yearly: 10 }");
         await ExpectErrorAsync("Start-DrSchedule pg-siteA DiffBackup", "keeps less than the repository has recorded");
-        await ExpectErrorAsync("Remove-PgBackRestBackup", "Nothing was removed");
+        await ExpectErrorAsync("Remove-PgBackRestBackup", "Nothing was changed");
         await ExpectErrorAsync($"Remove-PgBackRestBackup {yearly}", "yearly backup");
         await ExpectAsync($"({Checks}).Finding", "nothing expires with this topology");
         await ExpectAsync("& { $ConfirmPreference = 'High'; Install-DrSchedule pg-site* }", "keeps its retention");
-        await ExpectErrorAsync("Remove-PgBackRestBackup", "Nothing was removed");
+        await ExpectErrorAsync("Remove-PgBackRestBackup", "Nothing was changed");
         Assert.Equal(yearly, (await LabelsAsync())[0]);
 
         await ExpectAsync("Install-DrSchedule pg-site* 6>&1", $"removes with the next backup: {yearly} (now kept");

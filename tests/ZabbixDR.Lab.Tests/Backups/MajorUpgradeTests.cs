@@ -64,7 +64,7 @@ public sealed class MajorUpgradeTests(LabFixture fixture, ITestOutputHelper outp
         await QueryAsync("INSERT INTO marks VALUES ('undone')");
 
         await ExpectErrorAsync("$kept | Restore-PgPointInTime", "Stop Zabbix, Patroni and etcd on all nodes");
-        await ExpectErrorAsync("$kept | Restore-DrCluster", "Nothing was changed. Only PostgreSQL");
+        await ExpectErrorAsync("$kept | Restore-DrCluster", "Only PostgreSQL");
         await upgrade.StopAllAsync();
         await ConnectAsync(Fixture.TopologyWith(keep));
         await ExpectAsync("(Restore-DrCluster -Immediate -BackupSet $kept.Label).ToDo", "Protect-PgBackRestBackup");

@@ -10,7 +10,10 @@ namespace ZabbixDR.Tests.Architecture;
 internal sealed class MessageFlow
 {
     private static readonly string[] s_searches =
-        ["Contains", "StartsWith", "EndsWith", "IndexOf", "LastIndexOf", "IsMatch", "Match", "Matches"];
+    [
+        "Contains", "StartsWith", "EndsWith", "IndexOf", "LastIndexOf", "IsMatch", "Match", "Matches", "Replace",
+        "Split",
+    ];
 
     private readonly Func<string, string, bool> _isMessage;
 
@@ -20,7 +23,7 @@ internal sealed class MessageFlow
 
     private MessageFlow(Func<string, string, bool> isMessage) => _isMessage = isMessage;
 
-    /// <summary>The types that search a message, or compare it with a literal.</summary>
+    /// <summary>The types that search or edit a message, or compare it with a literal.</summary>
     /// <param name="methods">The code.</param>
     /// <param name="isMessage">Whether a property, by the name of its type and its own name, is a message.</param>
     public static IEnumerable<string> Readers(

@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace ZabbixDR.Tests.Architecture;
 
 /// <summary>Messages are for people. Code that reads one breaks unnoticed when it is reworded.</summary>
@@ -5,7 +7,7 @@ public sealed class MessageTests
 {
     private static readonly Dictionary<string, string[]> s_messages = new()
     {
-        ["DrException"] = ["Message", "Finding", "Remedy", "CameBack", "Outcome"],
+        ["DrException"] = ["Message", "Finding", "Remedy", "CameBack", "Outcome", "Text", "Headline"],
         ["DrCheck"] = ["Title", "Finding", "Remediation"],
         ["DrScenario"] = ["Title", "Cause", "Alone", "Loses", "Decision", "Next", "Note"],
         ["ScenarioDraft"] = ["Title", "Cause", "Alone", "Loses", "Decision", "Note"],
@@ -17,12 +19,29 @@ public sealed class MessageTests
         ["StoredCommand"] = ["Line"],
     };
 
+    // They only break lines and words, whatever these say.
+    private static readonly string[] s_layout = ["DrException", "Html", "ScreenLines"];
+
     [Fact]
-    public void No_code_searches_or_compares_the_text_of_our_own_messages()
+    public void No_code_searches_edits_or_compares_the_text_of_our_own_messages()
     {
         var code = Staged.Engine.Methods.Concat(Staged.Cmdlets.Methods).Concat(Staged.Model.Methods);
 
-        Assert.Equal("", string.Join(' ', MessageFlow.Readers(code, IsMessage)));
+        Assert.Empty(MessageFlow.Readers(code, IsMessage).Except(s_layout));
+    }
+
+    // A typed sentence is also printed where the error is quoted, such as in a run that has stopped services.
+    [Fact]
+    public void No_message_types_that_nothing_was_changed()
+    {
+        var claim = new Regex(
+            @"\bnothing\b[^.:]{0,20} (was|has been) changed|(^|[.;] )nothing was (written|removed|done)\b",
+            RegexOptions.IgnoreCase);
+
+        var typed = Staged.Engine.Literals.Concat(Staged.Cmdlets.Literals).Select(literal => literal.Text)
+            .Where(text => claim.IsMatch(text));
+
+        Assert.Equal(["Nothing that is in use was changed.", "Nothing was changed."], typed.Order());
     }
 
     [Fact]
@@ -32,7 +51,7 @@ public sealed class MessageTests
             .Where(method => method.DeclaringType.FullName.Contains(".MessageSamples.", StringComparison.Ordinal));
 
         Assert.Equal(
-            ["ByClosure", "ByParameter", "ByPattern", "ByRegex"],
+            ["ByClosure", "ByParameter", "ByPattern", "ByRegex", "ByReplace", "BySplit"],
             MessageFlow.Readers(samples, (type, property) => (type, property) == ("TimeoutException", "Message")));
     }
 

@@ -70,7 +70,7 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
             throw ArchivingOverridden(
                 archiver.Node,
                 $"archive_library is {library}, so PostgreSQL would not run pgBackRest's archive_command",
-                "Nothing was changed. Remove archive_library: pg_settings.sourcefile shows where it is set.");
+                "Remove archive_library: pg_settings.sourcefile shows where it is set.");
         }
     }
 
@@ -131,7 +131,7 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
     private static string Show(string key, string value) => $"{key}: {ShownValue.Of(key, value)}";
 
     /// <error>patroni.yml, ALTER SYSTEM or an archive_library overrides the archiving settings.</error>
-    private static DrException ArchivingOverridden(string node, string finding, string remedy) => DrException.Of(
+    private static DrException ArchivingOverridden(string node, string finding, string remedy) => DrException.Refusal(
         DrErrorKind.Precondition,
         node,
         "Looking for settings that override the archiving settings",

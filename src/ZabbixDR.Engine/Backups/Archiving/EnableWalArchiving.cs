@@ -93,20 +93,24 @@ public sealed class EnableWalArchiving : IWalArchiving
     }
 
     /// <inheritdoc/>
-    public string Describe()
+    public string Title => $"Turn WAL archiving on: cluster {Scope}, stanza {_target.Stanza}";
+
+    /// <inheritdoc/>
+    public IEnumerable<string> Actions
     {
-        var pending = _pending.Count == 0 ? "" : $"; already pending: {string.Join(", ", _pending)}";
-        var leader = _request.Switchover ? $"{_leader.Name} after a switchover" : $"{_leader.Name} last";
-        string[] lines =
-        [
-            $"Turn WAL archiving on: cluster {Scope}, stanza {_target.Stanza}",
-            .. _configuration.Changes.Select(change => $"  dynamic configuration: {change}"),
-            _request.Restart
-                ? $"  restart PostgreSQL where a setting needs it: replicas first, {leader}{pending}"
-                : $"  no restart: a setting that needs one stays pending (-Restart){pending}",
-            "  switch a WAL segment and wait for it in every repository",
-        ];
-        return string.Join('\n', lines);
+        get
+        {
+            var pending = _pending.Count == 0 ? "" : $"; already pending: {string.Join(", ", _pending)}";
+            var leader = _request.Switchover ? $"{_leader.Name} after a switchover" : $"{_leader.Name} last";
+            return
+            [
+                .. _configuration.Changes.Select(change => $"dynamic configuration: {change}"),
+                _request.Restart
+                    ? $"restart PostgreSQL where a setting needs it: replicas first, {leader}{pending}"
+                    : $"no restart: a setting that needs one stays pending (-Restart){pending}",
+                "switch a WAL segment and wait for it in every repository",
+            ];
+        }
     }
 
     /// <inheritdoc/>
@@ -326,12 +330,12 @@ public sealed class EnableWalArchiving : IWalArchiving
     }
 
     /// <error>A node does not answer or overrides the settings, so archiving was not turned on.</error>
-    private static DrException ArchivingUnprepared(List<DrException> failures) => DrException.Of(
+    private static DrException ArchivingUnprepared(List<DrException> failures) => DrException.Refusal(
         DrErrorKind.Precondition,
         failures.Count == 1 ? failures[0].Node : null,
         "Preparing WAL archiving",
         string.Join("; ", failures.Select(failure => failure.Message.TrimEnd('.'))),
-        "Nothing was changed on any node. Correct this, then run the command again.");
+        "Correct this, then run the command again.");
 
     private static DrException NotInEffect(string node, string finding, TimeSpan limit) =>
         WalArchiving.ArchivingNotInEffect(

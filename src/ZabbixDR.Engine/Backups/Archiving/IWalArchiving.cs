@@ -17,8 +17,14 @@ public interface IWalArchiving
     /// <summary>Whether there is nothing to change, and no requested restart is pending.</summary>
     bool IsDone { get; }
 
-    /// <summary>The planned changes for the user, one line each, without secrets.</summary>
-    string Describe();
+    /// <summary>The first line of <see cref="Describe"/>.</summary>
+    string Title { get; }
+
+    /// <summary>The planned changes for the user, without secrets.</summary>
+    IEnumerable<string> Actions { get; }
+
+    /// <summary>The title and the actions, one line each.</summary>
+    string Describe() => string.Join("\n  ", Actions.Prepend(Title));
 
     /// <summary>The result if there is nothing to change. It verifies that PostgreSQL has the settings.</summary>
     /// <exception cref="DrException"><c>ArchivingNotInEffect</c>.</exception>

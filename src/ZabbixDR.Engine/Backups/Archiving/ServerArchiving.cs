@@ -60,19 +60,16 @@ internal sealed class ServerArchiving(
         return archiving;
     }
 
-    public string Describe()
-    {
-        string?[] lines =
-        [
-            $"Turn WAL archiving on: server {Scope}, stanza {target.Stanza}",
-            .. ShownChanges.Select(change => $"  ALTER SYSTEM: {change}"),
-            "  reload PostgreSQL's configuration",
-            Restarts ? "  restart PostgreSQL: Zabbix cannot write until it is back, and then reconnects" : null,
-            NeedsRestart && !Restarts ? "  no restart: a setting that needs one stays pending (-Restart)" : null,
-            NeedsRestart && !Restarts ? null : "  switch a WAL segment and wait for it in every repository",
-        ];
-        return string.Join('\n', lines.OfType<string>());
-    }
+    public string Title => $"Turn WAL archiving on: server {Scope}, stanza {target.Stanza}";
+
+    public IEnumerable<string> Actions => ShownChanges.Select(change => $"ALTER SYSTEM: {change}").Concat(
+    [
+        "reload PostgreSQL's configuration",
+        Restarts ? "restart PostgreSQL: Zabbix cannot write until it is back, and then reconnects" : null,
+        NeedsRestart && !Restarts
+            ? "no restart: a setting that needs one stays pending (-Restart)"
+            : "switch a WAL segment and wait for it in every repository",
+    ]).OfType<string>();
 
     public Task<PgWalArchiving> ReportAsync(CancellationToken cancellation) => ResultAsync(cancellation);
 

@@ -56,11 +56,11 @@ public static class WalArchiving
         DrException.Of(DrErrorKind.Timeout, node, "Waiting for the archiving settings", finding, remedy);
 
     /// <error>The repository does not accept WAL yet, so archiving was not turned on.</error>
-    private static DrException RepositoryUnready(DrException failure) => DrException.Of(
+    private static DrException RepositoryUnready(DrException failure) => DrException.Refusal(
         DrErrorKind.Precondition,
         failure.Node,
         "Checking whether the repository accepts WAL",
-        $"{failure.Message} Nothing was changed",
+        failure.Message,
         "Create the repository and its stanza first (Initialize-PgBackRestStanza). "
         + "With archiving on and no stanza, WAL accumulates on the primary.",
         failure)

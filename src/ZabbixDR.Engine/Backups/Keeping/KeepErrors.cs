@@ -24,12 +24,12 @@ internal static class KeepErrors
 
     /// <error>The topology keeps less than the repository has recorded, so nothing was expired.</error>
     public static DrException RetentionOutdated(string node, RepositorySettings repository, RetentionRecord recorded) =>
-        DrException.Of(
+        DrException.Refusal(
             DrErrorKind.Precondition,
             node,
             $"Expiring the sets of repository {repository.Number}",
             $"{Difference(repository, recorded)}, which may keep less",
-            $"Nothing was removed. {RecordRemedy}")
+            RecordRemedy)
         .Advising(RepairCmdlets.InstallConfiguration);
 
     /// <error>The backup set is kept, or a kept set depends on it, so it was not removed.</error>
@@ -57,40 +57,40 @@ internal static class KeepErrors
         $"Nothing expires until that is corrected. {MarkRemedy(set)}");
 
     /// <error>A backup set is in the repository but not in its backup.info, so nothing was expired.</error>
-    public static DrException BackupInfoOutdated(string node, int repository) => DrException.Of(
+    public static DrException BackupInfoOutdated(string node, int repository) => DrException.Refusal(
         DrErrorKind.InvalidData,
         node,
         $"Expiring the sets of repository {repository}",
         "its backup.info lacks a set that is in the repository, so it is not known which sets and WAL must stay",
-        "Nothing was removed. The next backup corrects the file: "
+        "The next backup corrects the file: "
         + $"Invoke-PgBackRestBackup Diff -Repository {repository}.");
 
     /// <error>The topology does not let the repository keep backups.</error>
-    public static DrException KeepingNotConfigured(DrTopology topology, int repository) => DrException.Of(
+    public static DrException KeepingNotConfigured(DrTopology topology, int repository) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         $"Protecting a backup in repository {repository}",
         "pgBackRest applies the retention of this repository, and would delete a protected backup like any other",
         $"Add keep: true to its retention in {topology.Path}, as in retention: {{ full: 4, keep: true }}. "
-        + "Connect again, and run Install-PgBackRestConfiguration -Merge and Install-DrSchedule. Nothing was changed.")
+        + "Connect again, and run Install-PgBackRestConfiguration -Merge and Install-DrSchedule.")
         .Advising(RepairCmdlets.InstallConfiguration);
 
     /// <error>A node's pgbackrest.conf has a retention with which pgBackRest would delete kept backups.</error>
-    public static DrException RetentionGuardMissing(int repository, GuardFault found) => DrException.Of(
+    public static DrException RetentionGuardMissing(int repository, GuardFault found) => DrException.Refusal(
         DrErrorKind.Precondition,
         found.Node,
         $"Protecting a backup in repository {repository}",
         found.Finding,
-        $"{found.Remedy} Nothing was changed.");
+        found.Remedy);
 
     /// <error>The new pgbackrest.conf would let pgBackRest delete kept backups.</error>
-    public static DrException KeptBackupsUnguarded(string node, string loss) => DrException.Of(
+    public static DrException KeptBackupsUnguarded(string node, string loss) => DrException.Refusal(
         DrErrorKind.Precondition,
         node,
         "Writing pgBackRest's configuration",
         loss,
         "If the topology file is out of date, add keep, weekly, monthly or yearly to its retention again. "
-        + "If these backups are no longer needed, add -Force. Nothing was changed.");
+        + "If these backups are no longer needed, add -Force.");
 
     /// <error>A backup set that has page errors or lacks files cannot be protected.</error>
     public static DrException ProtectedBackupDamaged(PgBackRestBackup set) => DrException.Of(
@@ -101,12 +101,12 @@ internal static class KeepErrors
         "Protect another set: Get-PgBackRestBackup | Where-Object IsDamaged -eq $false lists them.");
 
     /// <error>The backup set is already protected for a longer time.</error>
-    public static DrException ProtectionLonger(PgBackRestBackup set, KeepMark mark) => DrException.Of(
+    public static DrException ProtectionLonger(PgBackRestBackup set, KeepMark mark) => DrException.Refusal(
         DrErrorKind.Busy,
         null,
         $"Protecting the set {set.Label}",
         $"it is already protected {mark.Period}",
-        "Nothing was changed. To shorten the protection, add -Force.");
+        "To shorten the protection, add -Force.");
 
     /// <error>The end of the protection is not in the future.</error>
     public static DrException KeepTimePassed(DateTimeOffset until) => DrException.Of(

@@ -52,6 +52,7 @@ public sealed class EtcdAddition
             var url = PeerUrl.GetLeftPart(UriPartial.Authority);
             await EtcdPatience.WhileUnsettledAsync(() => connection.AddLearnerAsync(url, cancellation), cancellation)
                 .ConfigureAwait(false);
+            permit.NoteChange();
         }
 
         return await FindAsync(connection, cancellation).ConfigureAwait(false);

@@ -36,6 +36,7 @@ public sealed class EtcdRemoval
         await connection.LogInAsync(cancellation).ConfigureAwait(false);
         await EtcdPatience.WhileUnsettledAsync(() => connection.RemoveAsync(IdOf(Member), cancellation), cancellation)
             .ConfigureAwait(false);
+        permit.NoteChange();
     }
 
     /// <summary>The id in the format of etcd's API.</summary>

@@ -32,10 +32,10 @@ public static class NodeIdentity
     }
 
     /// <error>The machine id of the host at the node's address does not match the topology.</error>
-    private static DrException OtherMachine(INode node, string expected, string found) => DrException.Of(
+    private static DrException OtherMachine(INode node, string expected, string found) => DrException.Refusal(
         DrErrorKind.Precondition,
         node.Name,
         $"Checking the identity of {node.Definition.Address}",
-        $"its machine id is {found}, but the topology file says {expected}; nothing was changed",
+        $"its machine id is {found}, but the topology file says {expected}",
         $"Correct nodes.{node.Name}.address. If the host was reinstalled, correct its machineId.");
 }

@@ -33,7 +33,7 @@ public static class SocketRelay
     /// </exception>
     public static Task<Stream> ConnectUnixAsync(
         INode node, string path, string? user, CancellationToken cancellation) =>
-        ConnectAsync(node, path, user, cancellation, "python3", "-ISc", s_script, path);
+        ConnectAsync(node, path, user, null, cancellation, "python3", "-ISc", s_script, path);
 
     /// <summary>Connects to a TCP port from the node.</summary>
     /// <param name="node">The node.</param>
@@ -64,14 +64,15 @@ public static class SocketRelay
         }
         catch (DrException failure) when (failure.Id is RefusedId or FailedId or nameof(SocketForbidden))
         {
-            return failure.Finding.Replace(
-                ": timed out", $": there was no answer within {seconds} s", StringComparison.Ordinal);
+            return failure.Finding;
         }
     }
 
     private static async Task<Stream> ConnectTcpAsync(
         INode node, string host, int port, string[] limit, CancellationToken cancellation)
     {
+        var target = $"port {port} of {host}";
+        string[] arguments = [host, $"{port}", .. limit];
         try
         {
             return await ByAsync("python3", "-ISc", s_script).ConfigureAwait(false);
@@ -83,11 +84,12 @@ public static class SocketRelay
         }
 
         Task<Stream> ByAsync(params string[] relay) =>
-            ConnectAsync(node, $"port {port} of {host}", null, cancellation, [.. relay, host, $"{port}", .. limit]);
+            ConnectAsync(node, target, null, limit.FirstOrDefault(), cancellation, [.. relay, .. arguments]);
     }
 
     private static async Task<Stream> ConnectAsync(
-        INode node, string target, string? user, CancellationToken cancellation, params string[] vector)
+        INode node, string target, string? user, string? seconds, CancellationToken cancellation,
+        params string[] vector)
     {
         var stream = await node.ConverseAsync(Relay(target, user, vector), cancellation).ConfigureAwait(false);
         using var limit = Clock.Limit(node.Limits.Client, cancellation);
@@ -100,6 +102,8 @@ public static class SocketRelay
             {
                 "ok" => stream,
                 "Permission denied" => throw SocketForbidden(node, target, answer, user),
+                "timed out" when seconds is not null =>
+                    throw SocketFailed(node, target, $"there was no answer within {seconds} s").AfterConnecting(),
                 _ when s_nobodyListens.Contains(answer) => throw SocketRefused(node, target, answer),
                 _ => throw SocketFailed(node, target, answer).AfterConnecting(),
             };

@@ -82,11 +82,11 @@ internal static class ReadLostFiles
 
     /// <error>The server that would be promoted or copied has lost the file of a table or an index.</error>
     private static DrException ServerLacksData(string node, IReadOnlyList<string> lost, bool isPrimary) =>
-        DrException.Of(
+        DrException.Refusal(
             DrErrorKind.Precondition,
             node,
             "Checking that the server has the file of each table",
-            $"it has lost the data of {NameList.Of(lost, PageDamage.MostNamed)}; nothing was changed",
+            $"it has lost the data of {NameList.Of(lost, PageDamage.MostNamed)}",
             isPrimary
                 ? "Repair it first. An index needs only REINDEX. For a table, run Restore-PgPointInTime -Latest."
                 : "Rebuild it first. Get-DrScenario shows how.");

@@ -3,8 +3,6 @@ namespace ZabbixDR.Engine.Observation.Drift;
 /// <summary>The refusals of a plan whose agreements are broken. Each shows both values, and the way on.</summary>
 internal static class DriftErrors
 {
-    private const string NothingChanged = "Nothing was changed.";
-
     public static DrException Of(DeploymentState state, List<Difference> broken)
     {
         if (broken.Find(one => one.Breaks(Agreement.SystemIdentifier)) is { } database)
@@ -25,20 +23,20 @@ internal static class DriftErrors
             .Select(same => same.Contains(null) ? same.Key : $"{string.Join(", ", same)}: {same.Key}"));
 
     /// <error>The backup set belongs to a different database than the cluster's.</error>
-    private static DrException OtherDatabase(Difference difference) => DrException.Of(
+    private static DrException OtherDatabase(Difference difference) => DrException.Refusal(
         DrErrorKind.InvalidData,
         difference.Node ?? "Patroni's keys",
         $"Comparing the backup set {difference.Name} with the cluster",
         difference.Finding,
-        $"{difference.Remedy} {NothingChanged}");
+        difference.Remedy);
 
     /// <error>The topology file and the deployment differ in something that the recovery relies on.</error>
-    public static DrException TopologyDiffers(List<Difference> broken) => DrException.Of(
+    public static DrException TopologyDiffers(List<Difference> broken) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         "Comparing the topology file with the deployment",
         Findings(broken),
-        $"{NothingChanged} {string.Join(' ', broken.Select(one => one.Remedy).Distinct())}");
+        string.Join(' ', broken.Select(one => one.Remedy).Distinct()));
 
     /// <error>The configuration archive contradicts the topology file or the running cluster.</error>
     private static DrException ConfigurationArchiveDiffers(Descriptions all, List<Difference> broken)
@@ -55,12 +53,12 @@ internal static class DriftErrors
         var cure = lost.Count > 0
             ? OnNewHosts(lost, broken)
             : $"do not restore {files} from it. Run Backup-DrConfiguration while the hosts' files are correct.";
-        return DrException.Of(
+        return DrException.Refusal(
             DrErrorKind.Precondition,
             null,
             $"Comparing {names} with the deployment",
             Findings(broken),
-            $"{NothingChanged} {condition} {cure}");
+            $"{condition} {cure}");
     }
 
     // The hosts are gone, so no new archive can be made. A rebuild keeps a host's file that corrects the archive.

@@ -67,10 +67,10 @@ internal sealed record ForeignManager(string Program, string Evidence)
     }
 
     /// <error>A high-availability program manages the server that the topology declares as a single server.</error>
-    private static DrException ServerManagedElsewhere(string node, UnsupportedLayout layout) => DrException.Of(
+    private static DrException ServerManagedElsewhere(string node, UnsupportedLayout layout) => DrException.Refusal(
         DrErrorKind.Precondition,
         node,
         "Verifying that PostgreSQL is a single server",
         layout.Reason,
-        $"Nothing was changed. {layout.Remedy}");
+        layout.Remedy);
 }

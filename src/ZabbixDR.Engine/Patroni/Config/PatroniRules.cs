@@ -77,10 +77,10 @@ internal static class PatroniRules
     }
 
     /// <error>Patroni would change or ignore a value of the new configuration.</error>
-    private static DrException PatroniConfigurationUnfit(IReadOnlyList<string> faults) => DrException.Of(
+    private static DrException PatroniConfigurationUnfit(IReadOnlyList<string> faults) => DrException.Refusal(
         DrErrorKind.InvalidInput,
         null,
         "Checking Patroni's dynamic configuration before it is changed",
         string.Join("; ", faults),
-        "Nothing was changed. Correct the values.");
+        "Correct the values.");
 }

@@ -44,30 +44,30 @@ internal static class PatroniRefusals
     /// <error>Patroni rejected a request as invalid.</error>
     private static DrException PatroniCallInvalid(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Remote, node, call, answer,
-        "Patroni rejected the request as invalid: its log on that node says why. Nothing was changed.");
+        "Patroni rejected the request as invalid: its log on that node says why.").After(ChangeReport.Nothing);
 
     /// <error>The topology's login does not match that of Patroni's REST API.</error>
     private static DrException PatroniLoginRefused(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Authentication, node, call, answer,
         "Set patroni.rest.user and patroni.rest.password in the topology file to the values of restapi.authentication "
-        + "in patroni.yml. Nothing was changed.");
+        + "in patroni.yml.").After(ChangeReport.Nothing);
 
     /// <error>Patroni requires a client certificate, or its allowlist lacks the caller's address.</error>
     private static DrException PatroniForbidden(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Permission, node, call, answer,
         answer.Text.Contains("certificate", StringComparison.Ordinal)
             ? "restapi.verify_client on that node requires a client certificate. Set patroni.rest.certFile and keyFile "
-            + "in the topology file to a certificate signed by the CA in restapi.cafile. Nothing was changed."
+            + "in the topology file to a certificate signed by the CA in restapi.cafile."
             : "restapi.allowlist on that node does not include the address that the request comes from. Add it, or set "
-            + "patroni.rest.via to ssh in the topology file. Nothing was changed.");
+            + "patroni.rest.via to ssh in the topology file.").After(ChangeReport.Nothing);
 
     /// <error>Another client changed Patroni's configuration at the same time.</error>
-    private static DrException PatroniConfigurationContended(INode node, PatroniCall call) => DrException.Of(
+    private static DrException PatroniConfigurationContended(INode node, PatroniCall call) => DrException.Refusal(
         DrErrorKind.Busy,
         node.Name,
         call.Tried,
         "another client changed it at the same time (409)",
-        "Nothing was changed. Check the configuration, and run the command again.");
+        "Check the configuration, and run the command again.");
 
     /// <error>Patroni refused the switchover, because a precondition is not met.</error>
     private static DrException SwitchoverImpossible(INode node, PatroniCall call, PatroniAnswer answer)
@@ -86,7 +86,7 @@ internal static class PatroniRefusals
             _ => "Wait until the candidate's Patroni answers and the candidate is less than maximum_lag_on_failover "
                 + "behind. Check also that it does not have the tag nofailover.",
         };
-        return Refused(DrErrorKind.Precondition, node, call, answer, $"{remedy} Nothing was changed.");
+        return Refused(DrErrorKind.Precondition, node, call, answer, remedy).After(ChangeReport.Nothing);
     }
 
     /// <error>The DCS has no configuration of the Patroni cluster.</error>
@@ -101,12 +101,12 @@ internal static class PatroniRefusals
     /// <error>Patroni refused to reinitialize the member, which is the leader now.</error>
     private static DrException LeaderNotRebuilt(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Precondition, node, call, answer,
-        "This member is now the leader, so it cannot be reinitialized. Nothing was changed.");
+        "This member is now the leader, so it cannot be reinitialized.").After(ChangeReport.Nothing);
 
     /// <error>Patroni refused to reinitialize the member, because there is no leader.</error>
     private static DrException PatroniWithoutLeader(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Busy, node, call, answer,
-        "A replica is copied from the leader: wait until Get-PatroniCluster shows one. Nothing was changed.");
+        "A replica is copied from the leader: wait until Get-PatroniCluster shows one.").After(ChangeReport.Nothing);
 
     /// <error>PostgreSQL was stopped for its restart, and is still starting.</error>
     private static DrException PostgresStillStarting(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
@@ -129,7 +129,8 @@ internal static class PatroniRefusals
     /// <error>Patroni is busy with another operation on the member.</error>
     private static DrException PatroniBusy(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Busy, node, call, answer,
-        "Wait until that operation has finished: Get-PatroniCluster shows the member's state. Nothing was changed.");
+        "Wait until that operation has finished: Get-PatroniCluster shows the member's state.")
+        .After(ChangeReport.Nothing);
 
     /// <error>Patroni cannot use the DCS.</error>
     private static DrException PatroniWithoutDcs(INode node, PatroniCall call, PatroniAnswer answer) => Refused(

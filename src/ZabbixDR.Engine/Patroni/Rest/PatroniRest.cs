@@ -98,10 +98,16 @@ internal sealed class PatroniRest : IDisposable
     /// <c>PatroniTimedOut</c>, <c>PatroniCertificateRefused</c>, <c>PatroniCertificateUnreadable</c>,
     /// <c>PatroniPasswordUnprotected</c>, those of reading the password, and those of <see cref="INode"/>.
     /// </exception>
-    public Task<PatroniAnswer> SendAsync(PatroniCall call, ChangePermit permit, CancellationToken cancellation)
+    public async Task<PatroniAnswer> SendAsync(PatroniCall call, ChangePermit permit, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(permit);
-        return SendAsync(call, cancellation);
+        var answer = await SendAsync(call, cancellation).ConfigureAwait(false);
+        if (answer.IsYes)
+        {
+            permit.NoteChange();
+        }
+
+        return answer;
     }
 
     /// <summary>

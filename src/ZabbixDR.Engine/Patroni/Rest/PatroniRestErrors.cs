@@ -17,12 +17,13 @@ internal sealed class PatroniRestErrors(INode node, PatroniSettings settings)
     }
 
     /// <error>The topology's login does not match that of Patroni's REST API.</error>
-    public DrException PatroniLoginRefused(PatroniOnNode configuration, string setting, string keys) => DrException.Of(
-        DrErrorKind.Authentication,
-        node.Name,
-        "Checking the login to Patroni's REST API",
-        $"the topology does not match {setting} in {configuration.Path}",
-        $"Set {keys} under patroni.rest in the topology file. Nothing was changed.");
+    public DrException PatroniLoginRefused(PatroniOnNode configuration, string setting, string keys) =>
+        DrException.Refusal(
+            DrErrorKind.Authentication,
+            node.Name,
+            "Checking the login to Patroni's REST API",
+            $"the topology does not match {setting} in {configuration.Path}",
+            $"Set {keys} under patroni.rest in the topology file.");
 
     /// <error>Patroni's password was not sent, because the connection has neither TLS nor SSH.</error>
     public DrException PatroniPasswordUnprotected() => DrException.Of(

@@ -120,12 +120,12 @@ internal sealed partial record SchemaMismatch(
             + "version of Zabbix, and start it.");
 
     /// <error>A new host has another major version of Zabbix than the database in use.</error>
-    public DrException ZabbixServerDiffers() => DrException.Of(
+    public DrException ZabbixServerDiffers() => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         "Comparing the new hosts with the database",
         $"the database has {this}",
-        "Nothing was changed. " + (IsHalfway
+        (IsHalfway
             ? "Roll that upgrade back, install the old version there, and repeat the command: see zabbix-upgrade.md."
             : $"Install Zabbix {Schema} there, and repeat the command. Upgrade Zabbix only after the rebuild."));
 

@@ -106,10 +106,10 @@ public sealed record FilesToRestore(
 
     /// <summary>The error if it is not clear from which archive to restore.</summary>
     /// <error>The piped objects do not name one archive for each node.</error>
-    public static DrException ConfigurationArchiveUnclear() => DrException.Of(
+    public static DrException ConfigurationArchiveUnclear() => DrException.Refusal(
         DrErrorKind.InvalidInput,
         null,
         "Finding the archive to restore from",
         "the pipeline names several archives for a node, or differences between two nodes",
-        "Nothing was changed. Specify one archive, or the result of one comparison with an archive.");
+        "Specify one archive, or the result of one comparison with an archive.");
 }

@@ -90,7 +90,7 @@ internal sealed record CopyPlace(
         }
 
         var missing = DrillPlaceMissing(request, reasons);
-        throw remedy is null ? missing : missing.WithOnly($"{remedy} Nothing was changed.");
+        throw remedy is null ? missing : missing.WithOnly(remedy).After(ChangeReport.Nothing);
     }
 
     private static async Task<IEnumerable<INode>> CandidatesAsync(
@@ -195,22 +195,22 @@ internal sealed record CopyPlace(
     private static string Parent(string path) => path[..Math.Max(1, path.TrimEnd('/').LastIndexOf('/'))];
 
     /// <error>The node has neither the role postgres nor the role scratch.</error>
-    private static DrException NotAPlace(string node) => DrException.Of(
+    private static DrException NotAPlace(string node) => DrException.Refusal(
         DrErrorKind.InvalidInput,
         node,
         Finding,
         "the node has neither the role postgres nor the role scratch in the topology",
-        "Specify a node that has one of them. Nothing was changed.");
+        "Specify a node that has one of them.");
 
     /// <error>No node has the disk space and the software for a temporary instance.</error>
-    private static DrException DrillPlaceMissing(CopyRequest request, List<string> reasons) => DrException.Of(
+    private static DrException DrillPlaceMissing(CopyRequest request, List<string> reasons) => DrException.Refusal(
         DrErrorKind.Precondition,
         request.Node,
         Finding,
         reasons.Count == 0 ? "the topology has no node with the role postgres or scratch" : string.Join("; ", reasons),
         "Free disk space, or give another node the role scratch in the topology. It needs PostgreSQL's programs "
             + "and extensions, and pgBackRest with its configuration. "
-            + "Use -Node and -Directory to choose another location. Nothing was changed.");
+            + "Use -Node and -Directory to choose another location.");
 }
 
 /// <summary>Why a node cannot hold a copy, as a clause, and the advice.</summary>

@@ -179,10 +179,10 @@ internal sealed class CopyTransaction(
     }
 
     /// <error>Not all rows of the copy arrived in production. Nothing was changed.</error>
-    private DrException RowsMissing(string table, long read, long written) => DrException.Of(
+    private DrException RowsMissing(string table, long read, long written) => DrException.Refusal(
         DrErrorKind.InvalidData,
         primary.Name,
         $"Comparing {table} with the copy",
         string.Create(CultureInfo.InvariantCulture, $"the copy sent {read} rows, and {written} arrived"),
-        "Try again. Nothing was changed in production.");
+        "Try again.");
 }

@@ -46,10 +46,10 @@ internal sealed class RowCounter(Stream inner, Action<long> onRows) : WriteOnlyS
     }
 
     /// <error>The node of the copy sent a line that is not a row. Nothing was changed.</error>
-    public static DrException RowsForged() => DrException.Of(
+    public static DrException RowsForged() => DrException.Refusal(
         DrErrorKind.InvalidData,
         null,
         "Copying rows",
         "the node of the copy sent a line that is not a valid PostgreSQL row",
-        "Nothing was changed. Check who controls that node.");
+        "Check who controls that node.");
 }

@@ -19,7 +19,7 @@ internal sealed class RunCopy(DeploymentSession deployment, CopyRequest request,
     public async Task<(int Read, string? Failure)> RunAsync(
         CopyReader reader, Func<RecoveredCopy, Task> work, CancellationToken cancellation)
     {
-        var node = await deployment.Nodes.ChangingAsync(Node, operation.Permit, cancellation).ConfigureAwait(false);
+        var node = await deployment.Nodes.UntrackedAsync(Node, operation.Permit, cancellation).ConfigureAwait(false);
         try
         {
             await StartAsync(node, reader, cancellation).ConfigureAwait(false);

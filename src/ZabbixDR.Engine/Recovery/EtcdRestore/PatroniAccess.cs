@@ -113,31 +113,33 @@ internal sealed record PatroniAccess(IReadOnlyList<(string Node, EtcdLogin Login
             ? "Choose another snapshot (Get-EtcdSnapshot). If etcd runs, create the user and its role with etcdctl, "
                 + "and run Save-EtcdSnapshot. Or set a user of this snapshot under etcd3 in Patroni's configuration."
             : $"Use the newest snapshot that has this user: {command} {PowerShellText.Quote(Alternative)}";
-        return DrException.Of(
+        return DrException.Refusal(
             DrErrorKind.InvalidData,
             node,
             $"Checking Patroni's login in {file.Path}",
             $"{obstacle}, so Patroni could not start after the restore",
-            $"Nothing was changed. {remedy}");
+            remedy);
     }
 
     /// <error>Patroni's etcd user has a different password in the snapshot than in Patroni's configuration.</error>
     private static DrException SnapshotPasswordDiffers(SnapshotToRestore file, string node, string user) =>
-        DrException.Of(
+        DrException.Refusal(
             DrErrorKind.InvalidData,
             node,
             $"Checking Patroni's login in {file.Path}",
             $"its user {user} has a different password than in Patroni's configuration, so Patroni could not start",
-            "Nothing was changed. If etcd accepts Patroni now, run Save-EtcdSnapshot. Otherwise set the snapshot's "
+            "If etcd accepts Patroni now, run Save-EtcdSnapshot. Otherwise set the snapshot's "
                 + "password under etcd3 in Patroni's configuration. Restore-EtcdSnapshot -Fresh keeps Patroni's "
                 + "password if it is the same on all servers and the topology logs in as a different user.");
 
     /// <error>The topology's etcd user has a different password in the snapshot than in etcd.password.</error>
-    private static DrException SnapshotRefusesTopologyPassword(SnapshotToRestore file, string user) => DrException.Of(
-        DrErrorKind.InvalidData,
-        null,
-        $"Checking the topology's login in {file.Path}",
-        $"its user {user} has a different password than etcd.password, so the run could not log in after the restore",
-        "Nothing was changed. Choose a later snapshot (Get-EtcdSnapshot). Or put the snapshot's password into the "
-            + "secret that etcd.password names, restore with -Force, and then change the password again.");
+    private static DrException SnapshotRefusesTopologyPassword(SnapshotToRestore file, string user) =>
+        DrException.Refusal(
+            DrErrorKind.InvalidData,
+            null,
+            $"Checking the topology's login in {file.Path}",
+            $"its user {user} has a different password than etcd.password, "
+                + "so the run could not log in after the restore",
+            "Choose a later snapshot (Get-EtcdSnapshot). Or put the snapshot's password into the "
+                + "secret that etcd.password names, restore with -Force, and then change the password again.");
 }

@@ -120,20 +120,20 @@ internal sealed record RestoreLeader(string Name, NewestData? Measured = null)
         && state.Servers.Any(server => server.Postgres.Unknown is not null || server.Postgres.Status is null);
 
     /// <error>No server accepts writes, and the sources disagree on which one has the newest data.</error>
-    private static DrException NewestDataUnclear(RestoreLeader best, WalSources sources) => DrException.Of(
+    private static DrException NewestDataUnclear(RestoreLeader best, WalSources sources) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         "Choosing the primary",
         $"{best.Doubt} ({string.Join("; ", sources.Servers.Select(NewestData.Describe))})",
-        "Nothing was changed. If a disk is not mounted, mount it. Otherwise choose the server whose data the cluster "
+        "If a disk is not mounted, mount it. Otherwise choose the server whose data the cluster "
             + "keeps, copy the data directories of the others, and repeat the command with -Leader, as in -Leader "
             + $"{best.Name}.");
 
     /// <error>The server in -Leader cannot become the primary.</error>
-    private static DrException ServerCannotLead(string server, string reason) => DrException.Of(
+    private static DrException ServerCannotLead(string server, string reason) => DrException.Refusal(
         DrErrorKind.InvalidInput,
         server,
         $"Choosing {server} as the primary",
         reason,
-        "Nothing was changed. Repeat the command without -Leader.");
+        "Repeat the command without -Leader.");
 }

@@ -94,12 +94,12 @@ internal static class SnapshotFit
 
     /// <error>The snapshot is from a newer etcd version than the installed one.</error>
     private static DrException SnapshotOfNewerEtcd(
-        EtcdSnapshotCheck snapshot, string node, Version taken, Version installed) => DrException.Of(
+        EtcdSnapshotCheck snapshot, string node, Version taken, Version installed) => DrException.Refusal(
         DrErrorKind.Precondition,
         node,
         $"Checking the version of {snapshot.Path}",
         $"it is from etcd {taken}, and etcd {installed} cannot start from it",
-        $"Choose a snapshot from before the upgrade, or install etcd {taken}. Nothing was changed.");
+        $"Choose a snapshot from before the upgrade, or install etcd {taken}.");
 
     /// <error>Authentication is off in the snapshot, and the topology has a login.</error>
     private static DrException SnapshotWithoutAuth(EtcdSnapshotCheck snapshot, string user) => DrException.Of(

@@ -84,9 +84,9 @@ public static class ClusterRestorePlan
         plan.Observed.FirstOrDefault(fact => fact.Name == ClusterRebuild.Settings)?.Value;
 
     /// <summary>The refusal of a later run, once the same command has restored the configuration.</summary>
-    public static DrException AfterFiles(DrException refusal) => refusal.AfterChange(
+    public static DrException AfterFiles(DrException refusal) => refusal.After(new(
         "The configuration is restored. The services stay off until Restore-DrCluster has finished the rebuild. "
-        + "So does cron, on a host whose cron jobs were restored.");
+        + "So does cron, on a host whose cron jobs were restored."));
 
     /// <summary>Makes the plan for a given run id.</summary>
     internal static async Task<DrPlan> MakeAsync(

@@ -67,10 +67,11 @@ internal static class RebuildRules
     }
 
     /// <error>A part of the deployment still works, so a full restore is refused.</error>
-    private static DrException DeploymentNotLost(DeploymentState state, string node, string found) => DrException.Of(
-        DrErrorKind.Precondition,
-        node,
-        "Preparing to rebuild the whole deployment from backups",
-        found,
-        $"Nothing was changed. {RebuildLayout.Of(state.Topology).IfNotLost}");
+    private static DrException DeploymentNotLost(DeploymentState state, string node, string found) =>
+        DrException.Refusal(
+            DrErrorKind.Precondition,
+            node,
+            "Preparing to rebuild the whole deployment from backups",
+            found,
+            RebuildLayout.Of(state.Topology).IfNotLost);
 }

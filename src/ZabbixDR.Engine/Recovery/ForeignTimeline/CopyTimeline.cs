@@ -87,6 +87,6 @@ internal sealed record CopyTimeline : UnitStep
         await NodeFiles.StatAsync(Seen, Mark, cancellation).ConfigureAwait(false) is not null;
 
     /// <error>The timeline could not be copied aside, so it was not removed.</error>
-    private DrException TimelineNotCopied(string said) => DrException.Of(
-        DrErrorKind.Remote, Node, What, said, "Nothing was removed. Fix the cause, and start again.");
+    private DrException TimelineNotCopied(string said) => DrException.Refusal(
+        DrErrorKind.Remote, Node, What, said, "Fix the cause, and start again.");
 }

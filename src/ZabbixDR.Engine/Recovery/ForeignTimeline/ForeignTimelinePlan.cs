@@ -199,20 +199,20 @@ public static class ForeignTimelinePlan
         DrErrorKind.NotFound, null, Tried, why, "There is nothing to remove.");
 
     /// <error>The repository has the WAL archive of another database.</error>
-    private static DrException ArchiveOfAnotherDatabase(int repository) => DrException.Of(
+    private static DrException ArchiveOfAnotherDatabase(int repository) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         Tried,
         $"repository {repository} has the archive of another database, whose timelines are not the cluster's",
-        "After a major upgrade, run Initialize-PgBackRestStanza -Upgrade and take a full backup. Nothing was changed.")
+        "After a major upgrade, run Initialize-PgBackRestStanza -Upgrade and take a full backup.")
         .Advising(RepairCmdlets.InitializeStanza);
 
     /// <error>The cluster's timeline is unknown, so -Timeline must name the divergent one.</error>
-    private static DrException TimelineUnknown(string why) => DrException.Of(
+    private static DrException TimelineUnknown(string why) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         Tried,
         $"the cluster's timeline is not known: {why}",
         "Name the divergent timeline with -Timeline. PostgreSQL's log on the right server names it: "
-            + "'requested timeline N is not a child of this server's history'. Nothing was changed.");
+            + "'requested timeline N is not a child of this server's history'.");
 }

@@ -78,7 +78,7 @@ internal sealed record PointInTimeRecovery(
 
         if (facts.ForeignStandbys.Count > 0 && !request.AcceptStandbyRebuild)
         {
-            throw VerifyNoStandby.StandbyAttached(target, facts.ForeignStandbys, "Nothing was changed.");
+            throw VerifyNoStandby.StandbyAttached(target, facts.ForeignStandbys);
         }
 
         state.With(state.Descriptions with { Set = facts.Path.Set }).Drift

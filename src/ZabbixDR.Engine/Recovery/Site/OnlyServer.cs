@@ -42,11 +42,11 @@ internal static class OnlyServer
         DrErrorKind.InvalidInput, $"{topology.Name} is a single PostgreSQL server: name the lost host with -Node.");
 
     /// <error>Restore-DrSite needs the database of a single server, but it is not running or is lost.</error>
-    private static DrException DatabaseNotServing(string node, string found) => DrException.Of(
+    private static DrException DatabaseNotServing(string node, string found) => DrException.Refusal(
         DrErrorKind.Precondition,
         node,
         "Preparing to rebuild nodes on new hosts",
         $"PostgreSQL there {found}",
-        "Nothing was changed. If the database host was lost, rebuild it from the backups with Restore-DrCluster. "
+        "If the database host was lost, rebuild it from the backups with Restore-DrCluster. "
             + "Otherwise Get-DrScenario shows how to start PostgreSQL.");
 }

@@ -170,28 +170,28 @@ public static class SwitchbackPlan
             ? $"Remove nosync, sync_priority or nostream from its tags. Or run Invoke-PatroniSwitchover {tagged} (it "
                 + $"loses commits if the standby disconnects), and then Invoke-DrSwitchback {site} to move Zabbix."
             : "Get-PgReplicationStatus must show a standby there as Streaming. Get-DrScenario shows how to get one.";
-        return DrException.Of(
+        return DrException.Refusal(
             DrErrorKind.Precondition,
             null,
             $"Looking for a standby at site {site} that can take over without losing a commit",
             standbys.Count == 0 ? "the site has no PostgreSQL server" : string.Join("; ", states),
-            $"Nothing was changed. {remedy}")
+            remedy)
             .Advising(RepairCmdlets.Switchover);
     }
 
     /// <error>The standby has too much WAL to replay for the failback.</error>
-    private static DrException StandbyBehind(PgStandby standby) => DrException.Of(
+    private static DrException StandbyBehind(PgStandby standby) => DrException.Refusal(
         DrErrorKind.Precondition,
         standby.Node,
         "Checking the standby's lag",
         $"it has to replay {ByteSize.ToText(standby.ReplayLagBytes!.Value)} before it can accept writes",
-        "Nothing was changed. Wait until Get-PgReplicationStatus shows less lag.");
+        "Wait until Get-PgReplicationStatus shows less lag.");
 
     /// <error>The primary does not archive its WAL, so the failback is refused.</error>
-    private static DrException ArchivingFails(INode primary, string site) => DrException.Of(
+    private static DrException ArchivingFails(INode primary, string site) => DrException.Refusal(
         DrErrorKind.Precondition,
         primary.Name,
         $"Failing back to site {site}",
         "the primary does not archive its WAL, and would wait for archiving when it stops",
-        "Nothing was changed. Find the cause with Debug-DrDeployment.");
+        "Find the cause with Debug-DrDeployment.");
 }

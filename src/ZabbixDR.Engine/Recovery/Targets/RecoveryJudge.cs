@@ -204,18 +204,19 @@ public static class RecoveryJudge
 
     /// <error>The backups and the archived WAL do not reach the target, as after a WAL gap.</error>
     private static DrException RecoveryTargetUnreachable(
-        RecoverySearch search, RecoveryVerdict verdict, RecoveryWindows windows) => DrException.Of(
+        RecoverySearch search, RecoveryVerdict verdict, RecoveryWindows windows) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         Tried(search),
         string.Join("; ", windows.Failures.Select(failure => failure.Message).Prepend(verdict.Reason)),
-        $"{verdict.Remedy} Nothing was changed.");
+        verdict.Remedy);
 
     /// <error>Several timelines could be meant, so -TargetTimeline must name one.</error>
-    private static DrException RecoveryPathAmbiguous(RecoverySearch search, RecoveryVerdict verdict) => DrException.Of(
-        DrErrorKind.Precondition,
-        null,
-        Tried(search),
-        verdict.Reason,
-        $"{verdict.Remedy} Nothing was changed.");
+    private static DrException RecoveryPathAmbiguous(RecoverySearch search, RecoveryVerdict verdict) =>
+        DrException.Refusal(
+            DrErrorKind.Precondition,
+            null,
+            Tried(search),
+            verdict.Reason,
+            verdict.Remedy);
 }

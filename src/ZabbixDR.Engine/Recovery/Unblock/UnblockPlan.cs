@@ -139,12 +139,12 @@ public static class UnblockPlan
         "Get-DrScenario shows why a service is not running.");
 
     /// <error>Starting any of the blocked services could lose data, or cause a split brain.</error>
-    private static DrException BlockNeeded(IEnumerable<string> reasons) => DrException.Of(
+    private static DrException BlockNeeded(IEnumerable<string> reasons) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         Tried,
         string.Join("; ", reasons),
-        "Nothing was changed. Get-DrScenario shows the next command.");
+        "Get-DrScenario shows the next command.");
 
     /// <error>-Force chooses which server becomes the leader, so it needs exactly one node.</error>
     private static DrException ForceNeedsNode() => DrException.Of(

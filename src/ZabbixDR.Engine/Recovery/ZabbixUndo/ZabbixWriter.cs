@@ -71,7 +71,7 @@ internal sealed record ZabbixWriter(
     /// <summary>The primary's node for changes. A recovery run that begins during one of them is refused.</summary>
     public async Task<IChangingNode> ShareAsync(Operation operation, CancellationToken cancellation)
     {
-        var node = await Deployment.Nodes.ChangingAsync(Primary, operation.Permit, cancellation).ConfigureAwait(false);
+        var node = await Deployment.Nodes.UntrackedAsync(Primary, operation.Permit, cancellation).ConfigureAwait(false);
         return await SharedNode.OfAsync(node, cancellation).ConfigureAwait(false);
     }
 }

@@ -141,11 +141,11 @@ public static class PlanApprovals
     }
 
     /// <error>The topology lets a recovery run only from an approved plan.</error>
-    private static DrException ApprovalRequired(DrPlan plan) => DrException.Of(
+    private static DrException ApprovalRequired(DrPlan plan) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         plan.Title,
-        "the topology requires an approved plan (approval.required). Nothing was changed",
+        "the topology requires an approved plan (approval.required)",
         HowTo);
 
     /// <error>No second person has approved the plan.</error>

@@ -8,7 +8,7 @@ namespace ZabbixDR.Engine.Runs.Locks;
 /// A node that checks each changing command before it runs. Observing commands are not checked. Root holds the node's
 /// lock shared while a changing command runs, whichever user the command runs as.
 /// </summary>
-internal abstract class GuardedNode : IChangingNode
+internal abstract class GuardedNode : WrappedNode
 {
     /// <summary>The module's own directory on a node.</summary>
     public const string Folder = "/var/lib/zabbixdr";
@@ -42,7 +42,6 @@ internal abstract class GuardedNode : IChangingNode
         exit $?
         """;
 
-    private readonly IChangingNode _node;
     private readonly string _script;
     private readonly string _argument;
 
@@ -53,8 +52,8 @@ internal abstract class GuardedNode : IChangingNode
     /// </param>
     /// <param name="argument">The argument of the check.</param>
     protected GuardedNode(IChangingNode node, string check, string argument)
+        : base(node)
     {
-        _node = node;
         _script = $"{AsOwner.UserFunction}{Holder}{Opening}{check}{End}";
         _argument = argument;
     }
@@ -62,41 +61,9 @@ internal abstract class GuardedNode : IChangingNode
     /// <summary>The shell function <c>holder</c>, which prints the process that holds the lock.</summary>
     public static string Holder { get; } = NodeScript.Read("lock-holder.sh") + "\n";
 
-    public DrTopologyNode Definition => _node.Definition;
-
-    public AnswerLimits Limits => _node.Limits;
-
-    public Task<CommandResult> RunAsync(ObservingCommand command, CancellationToken cancellation) =>
-        _node.RunAsync(command, cancellation);
-
-    public Task<CommandResult> RunAsync(
-        ObservingCommand command, Action<string> onLine, CancellationToken cancellation) =>
-        _node.RunAsync(command, onLine, cancellation);
-
-    public Task<CommandResult> RunAsync(
-        ObservingCommand command, Stream destination, CancellationToken cancellation) =>
-        _node.RunAsync(command, destination, cancellation);
-
-    public Task<Stream> ConverseAsync(ObservingCommand command, CancellationToken cancellation) =>
-        _node.ConverseAsync(command, cancellation);
-
-    public async Task<CommandResult> RunAsync(ChangingCommand command, CancellationToken cancellation)
-    {
-        var result = await _node.RunAsync(Guarded(command), cancellation).ConfigureAwait(false);
-        return Judge(command, RequireLocked(command, result));
-    }
-
-    public async Task<CommandResult> RunAsync(
-        ChangingCommand command, Action<string> onLine, CancellationToken cancellation)
-    {
-        var result = await _node.RunAsync(Guarded(command), onLine, cancellation).ConfigureAwait(false);
-        return Judge(command, RequireLocked(command, result));
-    }
-
-    public Task WriteFileAsync(
-        string path, Stream content, long length, FileAttributesOnNode attributes, TimeSpan timeLimit,
-        CancellationToken cancellation) =>
-        RunAsync(AtomicFile.Write(path, content, length, attributes) with { TimeLimit = timeLimit }, cancellation);
+    protected sealed override async Task<CommandResult> ChangeAsync(
+        ChangingCommand command, Func<ChangingCommand, Task<CommandResult>> run) =>
+        Judge(command, RequireLocked(command, await run(Guarded(command)).ConfigureAwait(false)));
 
     /// <summary>Throws if the check refused the command. Otherwise returns the command's own result.</summary>
     protected abstract CommandResult Judge(ChangingCommand command, CommandResult result);

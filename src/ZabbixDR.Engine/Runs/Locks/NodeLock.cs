@@ -147,13 +147,13 @@ internal static class NodeLock
     private static DrException NodeChangesNow(INode node, string command)
     {
         var holder = command.Length == 0 ? "an unknown command" : command;
-        return DrException.Of(
+        return DrException.Refusal(
             DrErrorKind.Busy,
             node.Name,
             LockErrors.Tried,
             $"a command on the node holds the lock, and did not end within {PatienceSeconds} s: {holder}",
             "Wait until it ends. You can stop a backup in its own session (Ctrl+C), or a scheduled one with systemctl "
-                + "stop, and start it again later. Nothing was changed.");
+                + "stop, and start it again later.");
     }
 
     /// <error>The lock on a node has content that the module did not write.</error>

@@ -89,7 +89,7 @@ internal sealed class RunNodes : IRunLock
 
         async Task<IChangingNode> ReachAsync(INode node, CancellationToken stop)
         {
-            var changing = await deployment.Nodes.ChangingAsync(node, permit, stop).ConfigureAwait(false);
+            var changing = await deployment.Nodes.UntrackedAsync(node, permit, stop).ConfigureAwait(false);
             await changing.RunAsync(new ObservingCommand("true"), stop).ConfigureAwait(false);
             return changing;
         }

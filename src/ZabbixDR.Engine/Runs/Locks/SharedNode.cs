@@ -45,6 +45,7 @@ internal sealed class SharedNode : GuardedNode
         {
             User = "root",
             Title = "the creation of the lock file",
+            IsPreparatory = true,
         };
         await node.RunAsync(command, cancellation).ConfigureAwait(false);
         return new SharedNode(node, cmdlet);
@@ -81,11 +82,11 @@ internal sealed class SharedNode : GuardedNode
     }
 
     /// <error>A recovery run holds the deployment's lock, so nothing was changed.</error>
-    private static DrException RunHoldsNode(INode node, string title, string owner) => DrException.Of(
+    private static DrException RunHoldsNode(INode node, string title, string owner) => DrException.Refusal(
         DrErrorKind.Busy,
         node.Name,
         title,
-        $"a recovery run holds the deployment's lock ({Describe(owner.Trim())}); nothing was done",
+        $"a recovery run holds the deployment's lock ({Describe(owner.Trim())})",
         LockErrors.WaitFor(RunOf(owner)));
 
     private static string? RunOf(string owner)

@@ -89,11 +89,11 @@ public static class PlanControl
             + "To repeat the work, make a new plan with New-DrPlan.");
 
     /// <error>The deployment changed after the plan was made.</error>
-    internal static DrException PlanDrifted(DrPlan plan, IReadOnlyList<string> drift) => DrException.Of(
+    internal static DrException PlanDrifted(DrPlan plan, IReadOnlyList<string> drift) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         $"Comparing the plan {plan.Id} with the current state",
-        "the deployment has changed since the plan was made. Nothing was changed by this command",
+        "the deployment has changed since the plan was made",
         "Check what happened. Then make a new plan, with the same command or with New-DrPlan. Differences:"
             + string.Concat(drift.Select(difference => $"\n  {difference}")));
 }

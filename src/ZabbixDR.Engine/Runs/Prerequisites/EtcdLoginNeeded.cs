@@ -19,10 +19,10 @@ internal sealed record EtcdLoginNeeded(string Node) : Prerequisite(Node)
     }
 
     /// <error>etcd refuses the topology's login, which the recovery needs.</error>
-    private DrException EtcdRefusesUs(string? reason) => DrException.Of(
+    private DrException EtcdRefusesUs(string? reason) => DrException.Refusal(
         DrErrorKind.Authentication,
         Node,
         "Logging in to etcd",
         reason ?? "it refuses the login",
-        "Correct the etcd section of the topology file. Nothing was changed.");
+        "Correct the etcd section of the topology file.");
 }

@@ -22,10 +22,10 @@ internal sealed record ProgramNeeded(string Node, string User, string Program) :
     }
 
     /// <error>A program that a step of the plan needs is not installed.</error>
-    private DrException StepProgramMissing() => DrException.Of(
+    private DrException StepProgramMissing() => DrException.Refusal(
         DrErrorKind.Precondition,
         Node,
         $"Looking for {Program}",
         $"{User} finds no such program, and a step of the plan runs it",
-        "Install it, or correct its path in the topology file. Nothing was changed.");
+        "Install it, or correct its path in the topology file.");
 }

@@ -42,11 +42,11 @@ internal sealed record ServerStartNeeded(string Node) : Prerequisite(Node)
     }
 
     /// <error>PostgreSQL would not come up after its stop, because of an error in its configuration.</error>
-    private DrException ServerCannotStart(string finding) => DrException.Of(
+    private DrException ServerCannotStart(string finding) => DrException.Refusal(
         DrErrorKind.Precondition,
         Node,
         "Checking that PostgreSQL can start",
         finding,
-        "Nothing was changed. Correct this, and run the command again. Compare-DrConfiguration shows how the files "
+        "Correct this, and run the command again. Compare-DrConfiguration shows how the files "
             + "differ from the configuration archive.");
 }

@@ -17,10 +17,10 @@ internal sealed record UnitNeeded(string Node, string Unit) : Prerequisite(Node)
     }
 
     /// <error>A systemd unit that the plan starts is missing or masked.</error>
-    private DrException UnitCannotStart(string state) => DrException.Of(
+    private DrException UnitCannotStart(string state) => DrException.Refusal(
         DrErrorKind.Precondition,
         Node,
         $"Checking {Unit}",
         $"systemd reports it as {state}, and a step of the plan starts it",
-        "Install or unmask the unit, or correct its name in the topology file. Nothing was changed.");
+        "Install or unmask the unit, or correct its name in the topology file.");
 }

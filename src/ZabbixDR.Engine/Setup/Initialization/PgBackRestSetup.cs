@@ -109,11 +109,11 @@ internal static class PgBackRestSetup
     }
 
     /// <error>The user of pgBackRest cannot write to the directory of a new repository.</error>
-    private static DrException RepositoryNotWritable(INode node, string path, string user) => DrException.Of(
+    private static DrException RepositoryNotWritable(INode node, string path, string user) => DrException.Refusal(
         DrErrorKind.Precondition,
         node.Name,
         $"Checking the repository {path}",
         $"{user} cannot write there",
-        "Nothing was changed. Make sure that the storage is mounted. Then run this there as root: "
+        "Make sure that the storage is mounted. Then run this there as root: "
             + ShellQuoting.Quote(["install", "-d", "-o", user, "-m", "750", path]));
 }

@@ -97,17 +97,17 @@ internal static class RepositoryChoice
     }
 
     /// <error>Initialize-DrDeployment was given another repository than the one in use.</error>
-    private static DrException RepositoryInUse(string finding) => DrException.Of(
+    private static DrException RepositoryInUse(string finding) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         "Choosing the repository",
         finding,
-        "Nothing was changed. To keep the present backups, make sure that the topology file names their repository, "
+        "To keep the present backups, make sure that the topology file names their repository, "
             + "and run the command without -Repository. To add a repository, list both under pgbackrest.repositories.");
 
     /// <error>The repository has a stanza whose encryption is not the one that the topology states.</error>
     private static DrException RepositoryEncryptionDiffers(RepositorySettings repository, string? file) =>
-        DrException.Of(
+        DrException.Refusal(
             DrErrorKind.Precondition,
             null,
             $"Opening the repository {repository.Path}",
@@ -115,9 +115,9 @@ internal static class RepositoryChoice
                 ? "it has backups that are not encrypted, but the topology has a cipherPass"
                 : "it has encrypted backups, and their passphrase is not known",
             file is null
-                ? "Nothing was changed. Remove cipherPass from the topology file, and the cipher options from "
+                ? "Remove cipherPass from the topology file, and the cipher options from "
                     + "pgbackrest.conf if they are there. Or choose an empty repository."
-                : $"Nothing was changed. Write the passphrase into {file}, with mode 0600, and run the command again.");
+                : $"Write the passphrase into {file}, with mode 0600, and run the command again.");
 
     /// <error>The repository would be inside PostgreSQL's data directory.</error>
     private static DrException RepositoryInDataDirectory(string path) => DrException.Of(
@@ -137,11 +137,11 @@ internal static class RepositoryChoice
             + $"To try the module on a single server, give -Repository {Proposed}.");
 
     /// <error>Several secrets of the topology cannot be read.</error>
-    private static DrException SecretsMissing(List<DrException> failures) => DrException.Of(
+    private static DrException SecretsMissing(List<DrException> failures) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         "Reading the secrets of the topology",
         $"{failures.Count} are not available",
-        "Nothing was changed. Supply them, and run the command again:"
+        "Supply them, and run the command again:"
             + string.Concat(failures.Select(failure => $"\n  {failure.Message}")));
 }

@@ -92,12 +92,12 @@ internal sealed record TopologyChanges
     }
 
     /// <error>A key cannot be added to the topology file, for example because its section is a YAML alias.</error>
-    private DrException TopologyNotEditable(string key, string value) => DrException.Of(
+    private DrException TopologyNotEditable(string key, string value) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         $"Editing the topology {Topology.Path}",
         $"the section of {key} is not a plain mapping",
-        $"Set {key} to {value} yourself, and run the command again. Nothing was changed.");
+        $"Set {key} to {value} yourself, and run the command again.");
 
     /// <error>The topology file was changed between the plan and its confirmation.</error>
     private DrException TopologyEditedMeanwhile() => DrException.Of(

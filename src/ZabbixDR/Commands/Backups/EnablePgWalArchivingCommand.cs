@@ -82,7 +82,7 @@ public sealed class EnablePgWalArchivingCommand : DeploymentCmdlet
         archiving.Warnings.ToList().ForEach(WriteWarning);
         if (archiving.IsDone)
         {
-            WriteVerbose($"WAL archiving of {archiving.Scope} is already set up. Nothing was changed.");
+            WriteVerbose($"WAL archiving of {archiving.Scope} is already set up.");
             Report(await archiving.ReportAsync(cancellation));
             return;
         }

@@ -127,7 +127,7 @@ public sealed class InvokePgRestoreDrillCommand : TargetCopyCmdlet
 
         if (!result.Passed)
         {
-            WriteError(ErrorRecords.From(await drill.ExplainAsync(result, cancellation)));
+            WriteError(RecordOf(await drill.ExplainAsync(result, cancellation)));
         }
     }
 }

@@ -113,7 +113,9 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
             return;
         }
 
-        if (await undo.RestoreConfigurationAsync(operation, cancellation))
+        var hasValuesLeft = await undo.RestoreConfigurationAsync(operation, cancellation);
+        permit.NoteChange();
+        if (hasValuesLeft)
         {
             Say("The configuration is back. The missing values are restored next. If you interrupt that, "
                 + "repeat the command later with -ValuesOnly.");

@@ -179,11 +179,11 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
 
     /// <error>The piped object names neither a recovery target nor a backup set.</error>
     // PowerShell can convert any property bag to our types, even an empty one.
-    private static DrException TargetUnset() => DrException.Of(
+    private static DrException TargetUnset() => DrException.Refusal(
         DrErrorKind.InvalidInput,
         null,
         "Reading the recovery target",
         "the piped object names neither a target nor a backup set",
-        "Nothing was changed. Pipe the result of Get-PgBackRestBackup, Find-PgRecoveryTarget or "
+        "Pipe the result of Get-PgBackRestBackup, Find-PgRecoveryTarget or "
         + "Test-PgRecoveryTarget. A window or a restore point is a target itself: do not add another one.");
 }

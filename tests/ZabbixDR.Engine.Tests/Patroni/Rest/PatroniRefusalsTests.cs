@@ -70,6 +70,6 @@ public sealed class PatroniRefusalsTests
         var failure = PatroniRefusals.From(LocalNode.Here(), call, new PatroniAnswer(status, text));
 
         Assert.Equal(id, failure.Id);
-        Assert.Contains(remedy, failure.Message, StringComparison.Ordinal);
+        Assert.Contains(remedy, failure.ForUser(hasChanged: false).Message, StringComparison.Ordinal);
     }
 }

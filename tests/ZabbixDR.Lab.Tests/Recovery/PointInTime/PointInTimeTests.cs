@@ -210,7 +210,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
         var mistyped = Fixture.Session.Run("Restore-PgPointInTime -TargetXid 4000000000 -Confirm:$false").SingleError;
         Assert.Equal("NothingBegun", mistyped.FullyQualifiedErrorId.Split(',')[0]);
         Assert.Contains(
-            "Nothing that is in use was changed. The lock is released.",
+            "Nothing that is in use was changed.",
             mistyped.Exception.Message,
             StringComparison.Ordinal);
         Assert.Equal(

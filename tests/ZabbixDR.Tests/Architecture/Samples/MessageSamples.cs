@@ -28,6 +28,16 @@ internal static class ByRegex
     public static bool IsLate(TimeoutException error, Regex pattern) => pattern.IsMatch(error.Message);
 }
 
+internal static class ByReplace
+{
+    public static string Reword(TimeoutException error) => error.Message.Replace("a", "b", StringComparison.Ordinal);
+}
+
+internal static class BySplit
+{
+    public static string FirstLine(TimeoutException error) => error.Message.Split('\n')[0];
+}
+
 internal static class Harmless
 {
     public static string Show(TimeoutException error, IOException other) =>

@@ -18,6 +18,22 @@ public sealed class ErrorTests
         Check(run.SingleError, category);
     }
 
+    [Theory]
+    [InlineData("'Try again.'", "Try again. Nothing was changed.")]
+    [InlineData("'Run: Get-DrScenario'", "Run: Get-DrScenario\nNothing was changed.")]
+    [InlineData("'', 'Try again.'", "Try again.")]
+    public void A_refusal_ends_by_saying_that_nothing_was_changed_unless_the_command_has_changed_something(
+        string objects, string end)
+    {
+        using var topology = new TopologyFile();
+        using var session = TestCmdlets.Open();
+        session.Run("Connect-DrDeployment $args[0]", topology.Path).Require();
+
+        var error = session.Run($"{objects} | Invoke-TestRefusal").SingleError;
+
+        Assert.Equal($"Testing failed: it is refused. {end}", error.Exception.Message);
+    }
+
     [Fact]
     public void An_exception_of_the_runtime_has_an_id_and_says_what_was_being_done()
     {

@@ -127,7 +127,7 @@ public sealed class RunDrill
             Warn(messages, warning);
         }
 
-        var changing = await _deployment.Nodes.ChangingAsync(Node, permit, cancellation).ConfigureAwait(false);
+        var changing = await _deployment.Nodes.UntrackedAsync(Node, permit, cancellation).ConfigureAwait(false);
         var started = Clock.Now;
         var output = new CopyOutput(progress, messages);
         try

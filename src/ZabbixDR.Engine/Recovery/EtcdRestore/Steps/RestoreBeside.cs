@@ -115,6 +115,6 @@ internal sealed record RestoreBeside : UnitStep
             Node,
             "Restoring the snapshot next to the live data",
             $"{end.State}{exitCode}: {(said.Length > MostSaid ? said[^MostSaid..] : said)}",
-            "Nothing was stopped, and nothing in use was changed.");
+            "");
     }
 }

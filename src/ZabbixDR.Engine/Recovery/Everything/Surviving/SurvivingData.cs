@@ -164,13 +164,13 @@ internal sealed record SurvivingData(string Data, ILookup<string, string> Found)
         select SafeText.Of(need.Name);
 
     /// <error>/etc/fstab has a file system for the data or the WAL, which is not mounted.</error>
-    private static DrException DataVolumeNotMounted(INode node, string folder) => DrException.Of(
+    private static DrException DataVolumeNotMounted(INode node, string folder) => DrException.Refusal(
         DrErrorKind.Precondition,
         node.Name,
         "Looking for data that has survived",
         $"/etc/fstab has a file system for {folder}, which is not mounted",
         $"It may have commits that the archive lacks. Run this there: sudo {ShellQuoting.Quote(["mount", folder])}. "
-            + "If the volume is lost, remove its line instead. Nothing was changed.")
+            + "If the volume is lost, remove its line instead.")
         .CausedBy(new RootCommandNeeded(["mount", folder]));
 
     /// <error>Data that has survived belongs to a user ID other than that of PostgreSQL's owner on this host.</error>
@@ -178,12 +178,12 @@ internal sealed record SurvivingData(string Data, ILookup<string, string> Found)
     {
         // Root does not do this itself: the other account may own more than PostgreSQL's files, and could plant links.
         string[] chown = ["chown", "-hR", $"--from={owner}", $"{user}:", .. folders];
-        return DrException.Of(
+        return DrException.Refusal(
             DrErrorKind.Precondition,
             node.Name,
             "Looking for data that has survived",
             $"{string.Join(" and ", folders)}: the owner has the user ID {owner}, which is not that of {user} here",
-            "Nothing was changed. If these are the files of the lost server, run this there:\n"
+            "If these are the files of the lost server, run this there:\n"
                 + $"  sudo {ShellQuoting.Quote(chown)}").CausedBy(new RootCommandNeeded(chown));
     }
 }

@@ -23,7 +23,7 @@ internal static class UnauditedChanges
             .TryAsync(() => primary.RunAsync("the search for changes without an audit entry", script, cancellation))
             .ConfigureAwait(false);
         return lines is null
-            ? [$"possibly more: changes without an audit entry are unknown ({failure!.Finding.Split('\n')[0]})"]
+            ? [$"possibly more: changes without an audit entry are unknown ({failure!.Headline})"]
             : Describe(lines);
     }
 

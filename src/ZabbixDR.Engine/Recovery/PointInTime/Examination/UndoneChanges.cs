@@ -77,7 +77,7 @@ internal static partial class UndoneChanges
         }
 
         var (lines, failure) = await DrException.TryAsync(ListAsync).ConfigureAwait(false);
-        return lines ?? [$"not known: Zabbix's audit log cannot be read ({failure!.Finding.Replace('\n', ' ')})"];
+        return lines ?? [$"not known: Zabbix's audit log cannot be read ({failure!.Finding.ReplaceLineEndings(" ")})"];
 
         async Task<IReadOnlyList<string>> ListAsync()
         {

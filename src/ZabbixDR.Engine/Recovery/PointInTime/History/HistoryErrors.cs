@@ -31,20 +31,20 @@ public static class HistoryErrors
     }
 
     /// <error>-KeepHistory needs the old data, which -InPlace overwrites.</error>
-    private static DrException KeepHistoryInPlace() => DrException.Of(
+    private static DrException KeepHistoryInPlace() => DrException.Refusal(
         DrErrorKind.InvalidInput,
         null,
         "Planning the recovery",
         "-KeepHistory reads the old data, which -InPlace overwrites",
-        "Nothing was changed. Use only one of them.");
+        "Use only one of them.");
 
     /// <error>-ExcludeItem has no meaning without -KeepHistory.</error>
-    private static DrException ExcludeItemAlone() => DrException.Of(
+    private static DrException ExcludeItemAlone() => DrException.Refusal(
         DrErrorKind.InvalidInput,
         null,
         "Planning the recovery",
         "-ExcludeItem excludes items from -KeepHistory, which was not specified",
-        "Nothing was changed. Add -KeepHistory, or omit -ExcludeItem.");
+        "Add -KeepHistory, or omit -ExcludeItem.");
 
     /// <error>No directory was named, and none has the data from before a recovery.</error>
     internal static DrException KeptHistoryMissing() => DrException.Of(
@@ -55,12 +55,12 @@ public static class HistoryErrors
         "Get-PgKeptData lists the kept data, and names the nodes that do not answer. -InPlace keeps none.");
 
     /// <error>No directory was named, and several have the data from before a recovery.</error>
-    internal static DrException KeptHistoryAmbiguous(IEnumerable<PgKeptData> kept) => DrException.Of(
+    internal static DrException KeptHistoryAmbiguous(IEnumerable<PgKeptData> kept) => DrException.Refusal(
         DrErrorKind.InvalidInput,
         null,
         Carrying,
         $"several recoveries have kept data: {string.Join(", ", kept.Select(data => $"{data.Node}:{data.Path}"))}",
-        "Nothing was changed. Specify one of them, or use all of them: Get-PgKeptData | Restore-ZabbixHistory");
+        "Specify one of them, or use all of them: Get-PgKeptData | Restore-ZabbixHistory");
 
     /// <error>The kept directory is not the data that was in use before a recovery.</error>
     internal static DrException KeptDataWithoutHistory(PgKeptData data) => DrException.Of(
@@ -96,12 +96,12 @@ public static class HistoryErrors
         .Advising(RepairCmdlets.Switchover);
 
     /// <error>A pattern of -ExcludeItem matches no item of the kept data, so nothing was written.</error>
-    internal static DrException ExcludedItemUnknown(HistorySource source, string pattern) => DrException.Of(
+    internal static DrException ExcludedItemUnknown(HistorySource source, string pattern) => DrException.Refusal(
         DrErrorKind.NotFound,
         source.Node,
         $"Carrying history from {source.Path}",
         $"no item there matches {pattern}",
-        "Nothing was written. Use the host's technical name and the item's key, as they were before the recovery.");
+        "Use the host's technical name and the item's key, as they were before the recovery.");
 
     /// <error>Another command is already copying history from this kept data.</error>
     internal static DrException HistoryCarriedByAnother(HistorySource source) => DrException.Of(

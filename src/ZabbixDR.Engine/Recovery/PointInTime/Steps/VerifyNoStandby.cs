@@ -59,17 +59,17 @@ internal sealed record VerifyNoStandby : NodeStep
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         await ReadAsync(Seen, Deployment.Topology.Postgres!, cancellation).ConfigureAwait(false) is [_, ..] found
-            ? throw StandbyAttached(Node!, found, "Nothing was stopped.")
+            ? throw StandbyAttached(Node!, found)
             : StepState.Done("there is none");
 
     public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
         Task.CompletedTask;
 
     /// <error>A single server has a standby, which must be rebuilt by hand after a point-in-time recovery.</error>
-    public static DrException StandbyAttached(string node, IEnumerable<string> found, string state) => DrException.Of(
+    public static DrException StandbyAttached(string node, IEnumerable<string> found) => DrException.Refusal(
         DrErrorKind.Precondition,
         node,
         "Checking for standbys",
         $"the server has a standby ({string.Join("; ", found)}), which cannot follow the recovered data",
-        $"{state} If you will rebuild the standby by hand afterwards, run the recovery with -AcceptStandbyRebuild.");
+        "If you will rebuild the standby by hand afterwards, run the recovery with -AcceptStandbyRebuild.");
 }

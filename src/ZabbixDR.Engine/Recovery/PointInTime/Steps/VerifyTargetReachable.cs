@@ -38,10 +38,10 @@ internal sealed record VerifyTargetReachable : RunStep
         Task.CompletedTask;
 
     /// <error>The cluster changed its timeline after the plan was made.</error>
-    private DrException TimelineMoved(RecoveryPath path) => DrException.Of(
+    private DrException TimelineMoved(RecoveryPath path) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         $"Finding a recovery path to {Request.Target} on timeline {Timeline}",
         $"the cluster is on timeline {path.Timeline} now: there was a failover or a recovery since the plan was made",
-        "Run the command again to make a new plan. Nothing was changed.");
+        "Run the command again to make a new plan.");
 }

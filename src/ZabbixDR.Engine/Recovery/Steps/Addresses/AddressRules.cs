@@ -96,8 +96,8 @@ internal static class AddressRules
     }
 
     /// <error>The old address of a node cannot be replaced by its new one.</error>
-    public static DrException NewAddressUnusable(AddressMove move, string reason, string remedy) => DrException.Of(
-        DrErrorKind.Precondition, null, $"Moving {move}", reason, $"Nothing was changed. {remedy}");
+    public static DrException NewAddressUnusable(AddressMove move, string reason, string remedy) => DrException.Refusal(
+        DrErrorKind.Precondition, null, $"Moving {move}", reason, remedy);
 
     private static IEnumerable<AddressMove> MovesOf(IEnumerable<(string Node, HostMove Move)> hosts) =>
         hosts.SelectMany(host => host.Move.Change.Moves);
@@ -124,7 +124,6 @@ internal static class AddressRules
     {
         string?[] remedies =
         [
-            "Nothing was changed.",
             certificates.Count == 0 ? null : "Put a new certificate and its key at these paths on each new host, as "
                 + "root. The rebuild gives them the owners and modes of the old ones.",
             rules.Count == 0 ? null : "-AdmitNewAddress adds a copy of each such rule for the new address only.",
@@ -133,16 +132,16 @@ internal static class AddressRules
                 : $"These files also name an old address or network, and are not changed: {others}.",
         ];
         var found = SafeText.Of(string.Join("; ", certificates.Concat(rules)));
-        return DrException.Of(
+        return DrException.Refusal(
             DrErrorKind.Precondition, null, Tried, found, string.Join(' ', remedies.OfType<string>()));
     }
 
     /// <error>A service still answers at the old address of a node that is to be rebuilt at a new one.</error>
-    private static DrException OldHostAnswers(string host, string seen) => DrException.Of(
+    private static DrException OldHostAnswers(string host, string seen) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         Tried,
         $"{host} may still be running: {seen}",
-        "Nothing was changed. Power off the old host permanently. "
+        "Power off the old host permanently. "
             + "If that is a different machine, block this connection.");
 }

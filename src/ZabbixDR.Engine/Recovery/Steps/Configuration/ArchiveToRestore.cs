@@ -68,12 +68,12 @@ internal sealed record ArchiveToRestore(string Path, string Sha256)
     }
 
     /// <error>The archive has no manifest, and its files may belong to several nodes.</error>
-    private DrException ConfigurationNodeUnclear(List<string> nodes) => DrException.Of(
+    private DrException ConfigurationNodeUnclear(List<string> nodes) => DrException.Refusal(
         DrErrorKind.InvalidInput,
         null,
         $"Finding the node of {Path}",
         $"it has no manifest, and its files may belong to {string.Join(" or ", nodes)}",
-        "Nothing was changed. Name one node with -Node.");
+        "Name one node with -Node.");
 
     private static Task<(ArchiveReader Reader, string Sha256)> OpenAsync(
         DeploymentSession deployment, string path, CancellationToken cancellation) =>

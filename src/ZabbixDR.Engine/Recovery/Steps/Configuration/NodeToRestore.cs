@@ -184,13 +184,14 @@ internal sealed record NodeToRestore(
     }
 
     /// <error>The configuration archive does not have the path.</error>
-    private static DrException ConfigurationPathNotArchived(string archive, INode node, string path) => DrException.Of(
-        DrErrorKind.Precondition,
-        node.Name,
-        $"Looking for {path} in {archive}",
-        "the archive does not have it",
-        "Nothing was changed. Compare-DrConfiguration lists what can be restored: "
-            + "the paths shown as Changed or Removed.");
+    private static DrException ConfigurationPathNotArchived(string archive, INode node, string path) =>
+        DrException.Refusal(
+            DrErrorKind.Precondition,
+            node.Name,
+            $"Looking for {path} in {archive}",
+            "the archive does not have it",
+            "Compare-DrConfiguration lists what can be restored: "
+                + "the paths shown as Changed or Removed.");
 
     /// <summary>The error for a path that the archive has, but that no restore changes.</summary>
     /// <error>The path is not among those that the module backs up and restores.</error>
@@ -208,12 +209,12 @@ internal sealed record NodeToRestore(
         static string Show(string kind, (string Name, int Number) one) =>
             string.Create(CultureInfo.InvariantCulture, $"{kind} {one.Name} ({one.Number})");
         var missing = users.Select(user => Show("user", user)).Concat(groups.Select(group => Show("group", group)));
-        return DrException.Of(
+        return DrException.Refusal(
             DrErrorKind.Precondition,
             node.Name,
             "Checking the owners of the files",
             $"these do not exist there: {string.Join(", ", missing)}",
-            "Nothing was changed. Install the packages that create them, or create them with groupadd and useradd. The "
+            "Install the packages that create them, or create them with groupadd and useradd. The "
                 + "numeric IDs are those of the old host, and do not have to match.");
     }
 }

@@ -36,20 +36,20 @@ internal static class EtcdAccess
     }
 
     /// <error>etcd refuses the login, so it is unknown whether it works.</error>
-    private static DrException EtcdStateUnknown(EtcdEndpoint member) => DrException.Of(
+    private static DrException EtcdStateUnknown(EtcdEndpoint member) => DrException.Refusal(
         DrErrorKind.Authentication,
         member.Name,
         "Checking whether etcd works",
         $"it responds but rejects the login, so it may be healthy: {member.Reason ?? "no reason was given"}",
         "Correct the login first: etcd.user, etcd.password or the certificate in the topology file. "
-            + "Do not repair or restore etcd because of this. Nothing was changed.");
+            + "Do not repair or restore etcd because of this.");
 
     /// <error>etcd refuses the topology's login, which the recovery needs.</error>
-    private static DrException EtcdRefusesUs(EtcdEndpoint member) => DrException.Of(
+    private static DrException EtcdRefusesUs(EtcdEndpoint member) => DrException.Refusal(
         DrErrorKind.Authentication,
         member.Name,
         "Checking that etcd will accept the login after the restore",
         member.Reason ?? "it rejects the login",
-        "Correct the login first. Nothing was changed. "
+        "Correct the login first. "
             + "If the snapshot itself corrects it, for example with an older password, use -Force.");
 }

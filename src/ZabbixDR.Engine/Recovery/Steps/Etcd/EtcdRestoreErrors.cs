@@ -52,12 +52,12 @@ internal static class EtcdRestoreErrors
 
     /// <error>An etcd member has too little disk space for the recovery.</error>
     public static DrException EtcdRoomMissing(string node, string directory, long needed, long free, string purpose) =>
-        DrException.Of(
+        DrException.Refusal(
             DrErrorKind.DiskFull,
             node,
             $"Checking the free space in {directory}",
             $"{ByteSize.ToText(free)} are free, and {ByteSize.ToText(needed)} are needed for {purpose}",
-            "Free up disk space. Nothing was changed.");
+            "Free up disk space.");
 
     /// <error>No server accepts writes, and one that may be the primary is still starting.</error>
     public static DrException ServerStarting(PatroniToReplace server) => DrException.Of(

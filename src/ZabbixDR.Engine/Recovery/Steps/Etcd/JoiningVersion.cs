@@ -42,10 +42,10 @@ internal sealed record JoiningVersion(string Node, string? Installed)
     }
 
     /// <error>The node's version of etcd is too old to join the cluster.</error>
-    private static DrException EtcdTooOldToJoin(string node, Version own, Version cluster) => DrException.Of(
+    private static DrException EtcdTooOldToJoin(string node, Version own, Version cluster) => DrException.Refusal(
         DrErrorKind.Precondition,
         node,
         "Preparing to join etcd",
         $"its etcd {own} cannot join a cluster of etcd {cluster}",
-        $"Nothing was changed. Install etcd {cluster} there, and run the command again.");
+        $"Install etcd {cluster} there, and run the command again.");
 }

@@ -119,11 +119,11 @@ internal static class FencedNodes
 
     /// <summary>The error for a node that is on although the operator has fenced it.</summary>
     /// <error>A node that -Fenced names is still running.</error>
-    public static DrException FencedNodeAnswers(string node, string seen) => DrException.Of(
+    public static DrException FencedNodeAnswers(string node, string seen) => DrException.Refusal(
         DrErrorKind.Precondition,
         node,
         "Checking what is fenced",
         $"-Fenced names {node}, but it is on: {seen}",
         "If the site is healthy, omit -Fenced. If it is lost, power off its hosts or disconnect them from all "
-            + "others. Nothing was changed.");
+            + "others.");
 }

@@ -33,8 +33,8 @@ internal static class SiteErrors
 
     /// <summary>The error for several hosts that do not answer, or that are not those of the topology.</summary>
     /// <error>A new host cannot be used yet: it does not answer, or lacks packages.</error>
-    public static DrException HostsNotPrepared(NodeFailures hosts, DrErrorKind kind) => DrException.Of(
-        kind, null, Tried, hosts.Findings, $"Nothing was changed. {hosts.Remedies}");
+    public static DrException HostsNotPrepared(NodeFailures hosts, DrErrorKind kind) => DrException.Refusal(
+        kind, null, Tried, hosts.Findings, hosts.Remedies);
 
     /// <error>A new host cannot be used yet: it does not answer, or lacks packages.</error>
     private static DrException HostsNotPrepared(
@@ -49,22 +49,22 @@ internal static class SiteErrors
         var folder = found.Any(line => line.Contains("the config_dir ", StringComparison.Ordinal))
             ? " The archive has no config_dir: copy it from another server, or create it for PostgreSQL's user."
             : "";
-        return DrException.Of(
+        return DrException.Refusal(
             DrErrorKind.Precondition,
             hosts[0].Node.Name,
             Tried,
             string.Join("; ", found),
-            $"Nothing was changed. Install the packages, provide the rest, and run the command again.{folder}"
+            $"Install the packages, provide the rest, and run the command again.{folder}"
                 + $"{optional}{string.Concat(packages)}{CommandsFor(hosts)}");
     }
 
     /// <error>Users or groups that own the archived files do not exist on the node.</error>
-    private static DrException ConfigurationOwnersMissing(List<NewHost> hosts, string optional) => DrException.Of(
+    private static DrException ConfigurationOwnersMissing(List<NewHost> hosts, string optional) => DrException.Refusal(
         DrErrorKind.Precondition,
         hosts[0].Node.Name,
         Tried,
         string.Join("; ", hosts.Select(Lacks)),
-        "Nothing was changed. Install the packages that create them, or create them with groupadd and useradd. The "
+        "Install the packages that create them, or create them with groupadd and useradd. The "
             + $"numeric IDs are those of the old host, and do not have to match.{optional}{CommandsFor(hosts)}");
 
     private static string Lacks(NewHost host) => $"{host.Node.Name} lacks {string.Join(", ", host.Missing)}";

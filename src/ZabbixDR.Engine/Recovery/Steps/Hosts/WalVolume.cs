@@ -84,13 +84,13 @@ internal sealed record WalVolume(string Link, string Path, long Size)
     }
 
     /// <error>The volume to which pg_wal is linked is in /etc/fstab, but not mounted.</error>
-    private static DrException WalVolumeNotMounted(ServerToRecover server, string mount) => DrException.Of(
+    private static DrException WalVolumeNotMounted(ServerToRecover server, string mount) => DrException.Refusal(
         DrErrorKind.Precondition,
         server.Node.Name,
         $"Checking {server.DataDirectory}/pg_wal",
         SafeText.Of($"its volume {mount} is not mounted. It may have commits that are not archived"),
         SafeText.Of($"Mount it: {ShellQuoting.Quote(["mount", mount])}. PostgreSQL may then start without a recovery. ")
-            + "If the volume is lost, mount a new one there, or remove its line from /etc/fstab. Nothing was changed.")
+            + "If the volume is lost, mount a new one there, or remove its line from /etc/fstab.")
         .CausedBy(new WalVolumeFault(["mount", mount], MayHaveWal: true));
 
     /// <error>PostgreSQL's user can neither write nor create the folder to which pg_wal is linked.</error>
@@ -98,13 +98,13 @@ internal sealed record WalVolume(string Link, string Path, long Size)
     {
         // Root does not do this itself: that user chooses where the link leads.
         string[] create = ["install", "-d", "-o", user, "-m", "700", path];
-        return DrException.Of(
+        return DrException.Refusal(
             DrErrorKind.Precondition,
             server.Node.Name,
             $"Checking {server.DataDirectory}/pg_wal",
             SafeText.Of($"it is a link to {path}, which is missing, or which {user} cannot write"),
             "If its volume is not mounted or is read-only, correct that: it may have commits that are not archived. "
-                + SafeText.Of($"If the volume is new, run as root: {ShellQuoting.Quote(create)}. Nothing was changed."))
+                + SafeText.Of($"If the volume is new, run as root: {ShellQuoting.Quote(create)}."))
             .CausedBy(new WalVolumeFault(create, MayHaveWal: false));
     }
 }

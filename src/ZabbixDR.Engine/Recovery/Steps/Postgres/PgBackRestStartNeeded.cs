@@ -21,11 +21,11 @@ internal sealed record PgBackRestStartNeeded(string Node) : Prerequisite(Node)
     }
 
     /// <error>pgbackrest stop would block the backup at the end of a recovery.</error>
-    private DrException PgBackRestStopped(IReadOnlyList<StopFile> files, string user) => DrException.Of(
+    private DrException PgBackRestStopped(IReadOnlyList<StopFile> files, string user) => DrException.Refusal(
         DrErrorKind.Precondition,
         Node,
         "Checking that the recovered database can be backed up",
         $"somebody ran pgbackrest stop: {files[0].Path} blocks archiving and backups",
-        $"Nothing was changed. Run as {user} on {Node}: "
+        $"Run as {user} on {Node}: "
             + string.Join("; ", files.Select(file => ShellQuoting.Quote(file.Start))));
 }

@@ -161,7 +161,7 @@ internal sealed record ServerToRecover(
             var remedy = refusal.Kind == DrErrorKind.DiskFull
                 ? "Free up disk space there."
                 : "The rebuild keeps old data by renaming its directory. Move its content elsewhere yourself.";
-            throw refusal.WithOnly($"{remedy} Nothing was changed.");
+            throw refusal.WithOnly(remedy).After(ChangeReport.Nothing);
         }
     }
 

@@ -58,7 +58,7 @@ internal static class ChangeErrors
         : "it changed nothing in Zabbix's configuration";
 
     private static DrException Of(uint transaction, string finding, string remedy, [CallerMemberName] string id = "") =>
-        DrException.Of(
+        DrException.Refusal(
             DrErrorKind.Precondition, null, $"Undoing transaction {transaction}", finding,
-            $"{remedy} Nothing was changed.", id: id);
+            remedy, id: id);
 }

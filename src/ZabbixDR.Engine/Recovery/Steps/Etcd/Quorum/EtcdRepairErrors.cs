@@ -94,12 +94,12 @@ internal static class EtcdRepairErrors
         "Fix that, or name another survivor: -Survivor NAME.");
 
     /// <error>An etcd member still reports a leader, so the quorum is not lost.</error>
-    public static DrException EtcdHasLeader(EtcdEndpoint member) => DrException.Of(
+    public static DrException EtcdHasLeader(EtcdEndpoint member) => DrException.Refusal(
         DrErrorKind.Precondition,
         member.Name,
         Tried,
         "it still reports a leader, so a majority is up, although no member answered a read in time",
-        "etcd is overloaded, or its disk is slow: see its log. Nothing was changed.");
+        "etcd is overloaded, or its disk is slow: see its log.");
 
     /// <error>etcd has a quorum, so there is none to repair.</error>
     private static DrException EtcdHasQuorum(
