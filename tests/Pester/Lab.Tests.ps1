@@ -27,6 +27,29 @@ Describe 'The lab' -ForEach @{ Topology = $topology } {
         $nodes | Where-Object State -ne Reachable | Should -BeNullOrEmpty
     }
 
+    It 'closes the connections of <Kind>, and keeps the returned deployment usable' -ForEach @(
+        @{ Kind = 'parallel blocks'; Run = '1..4 | ForEach-Object -ThrottleLimit 2 -Parallel $work' }
+        @{ Kind = 'thread jobs'; Run = '1..2 | ForEach-Object { Start-ThreadJob $work } | Receive-Job -Wait' }
+    ) {
+        $script = Join-Path $TestDrive 'parallel.ps1'
+        Set-Content $script @"
+`$module, `$topology = `$args
+Import-Module `$module
+`$work = {
+    Import-Module `$using:module
+    Connect-DrDeployment `$using:topology -WarningAction Ignore
+    `$null = Get-DrNode pg-siteA
+}
+function Count { @(ss --no-header --tcp --processes state established | Select-String "pid=`$PID,").Count }
+`$deployments = $Run
+foreach (`$wait in 1..100) { if ((Count) -eq 0) { break }; Start-Sleep -Milliseconds 100 }
+Count
+"`$((Get-DrNode pg-siteA -Topology `$deployments[0] -WarningAction Ignore).State)"
+"@
+        $module = Resolve-Path (Join-Path $PSScriptRoot '../../out/ZabbixDR/ZabbixDR.psd1')
+        pwsh -NoProfile -NonInteractive -File $script $module $Topology | Should -Be '0', 'Reachable'
+    }
+
     It 'completes the names of nodes' {
         $line = 'Get-DrNode pg-'
         $completions = (TabExpansion2 $line $line.Length).CompletionMatches

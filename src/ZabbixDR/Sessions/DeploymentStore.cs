@@ -17,12 +17,27 @@ internal static class DeploymentStore
     public static DeploymentSession? Exchange(DeploymentSession? session)
     {
         var previous = Current;
-        s_sessions.Remove(Runspace.DefaultRunspace);
+        var runspace = Runspace.DefaultRunspace;
+        s_sessions.Remove(runspace);
+        runspace.StateChanged -= DisconnectIfClosed;
         if (session is not null)
         {
-            s_sessions.Add(Runspace.DefaultRunspace, session);
+            s_sessions.Add(runspace, session);
+            runspace.StateChanged += DisconnectIfClosed;
         }
 
         return previous;
+    }
+
+    // A parallel block or a thread job ends without Disconnect-DrDeployment, and the threads of its SSH connections
+    // keep them alive. Nobody waits for this: a node that is away must not delay the end of a job, or of PowerShell.
+    private static void DisconnectIfClosed(object? sender, RunspaceStateEventArgs change)
+    {
+        if (change.RunspaceStateInfo.State is RunspaceState.Closed or RunspaceState.Broken
+            && sender is Runspace runspace && s_sessions.TryGetValue(runspace, out var session)
+            && s_sessions.Remove(runspace))
+        {
+            _ = Task.Run(() => session.DisposeAsync().AsTask());
+        }
     }
 }

@@ -10,6 +10,7 @@ namespace ZabbixDR.Commands.Setup;
 /// <remarks>
 /// It reads the topology file and keeps it for this session (runspace). It contacts no node, so a lost site causes no
 /// delay. If the file has errors, it reports all of them at once, each with file, line and column (TopologyInvalid).
+/// The connections close with the runspace, such as that of a thread job or of ForEach-Object -Parallel.
 /// </remarks>
 /// <example>
 /// <code>Connect-DrDeployment ./zabbixdr.yaml</code>
