@@ -88,7 +88,8 @@ public static class TargetTime
         null,
         $"Parsing the time '{text}'",
         why,
-        "Write the date and the time with the offset: 2026-03-14 02:45:12+00, or 2026-03-14T03:45:12.5+01:00.");
+        "Write the date and the time with the offset: 2026-03-14 02:45:12+00, or 2026-03-14T03:45:12.5+01:00. "
+            + "In a script, pass the date object itself, or its text from .ToString('o').");
 
     /// <error>The time has no offset, and -TimeZone is missing.</error>
     private static DrException TargetTimeWithoutOffset(string text) => DrException.Of(

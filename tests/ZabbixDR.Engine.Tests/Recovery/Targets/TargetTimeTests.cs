@@ -113,6 +113,19 @@ public sealed class TargetTimeTests
     }
 
     [Fact]
+    public void The_form_that_the_error_advises_for_a_script_is_read_on_every_day()
+    {
+        var first = new DateTimeOffset(2027, 1, 1, 2, 45, 12, 345, 678, TimeSpan.FromHours(1));
+
+        var error = Assert.Throws<DrException>(() => TargetTime.Parse("01/05/2027 02:45:12 +00:00", null));
+
+        Assert.Contains(".ToString('o')", error.Remedy, StringComparison.Ordinal);
+        Assert.All(
+            Enumerable.Range(0, 365).Select(days => first.AddDays(days)),
+            time => Assert.Equal(time, TargetTime.Parse($"{time:o}", null)));
+    }
+
+    [Fact]
     public void A_time_without_an_offset_is_read_in_its_zone() =>
         Assert.Equal(
             new DateTimeOffset(2026, 7, 1, 10, 0, 0, TimeSpan.Zero),
