@@ -171,3 +171,23 @@ Describe 'A session' {
         $cleaned | Should -Exist
     }
 }
+
+Describe 'In Turkish, where I is not the upper case of i' {
+    It 'finds a node and a check by a pattern in upper case' {
+        $topology = Join-Path $TestDrive 'turkish.yaml'
+        Set-Content $topology @'
+version: 1
+name: main
+access: { user: nobody, identityFile: none, becomeMethod: none }
+sites: { A: {} }
+nodes: { main-1: { site: A, address: local, roles: [scratch] } }
+'@
+        $culture = [cultureinfo]::CurrentCulture
+        try {
+            [cultureinfo]::CurrentCulture = 'tr-TR'
+            (Get-DrNode MAIN* -Topology $topology).Name | Should -Be 'main-1'
+            (Test-DrReadiness ARCHIVER.* -Topology $topology).Id | Should -Contain 'archiver.status'
+        }
+        finally { [cultureinfo]::CurrentCulture = $culture }
+    }
+}

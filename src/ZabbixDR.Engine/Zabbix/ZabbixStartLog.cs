@@ -72,7 +72,7 @@ internal sealed partial record ZabbixStartLog(ZabbixStartState State, string Lin
             return new("PostgreSQL", postgres.Value, limit.Groups[2].Value, limit.Groups[1].Success, canBeAllowed);
         }
 
-        var number = Number(Regex.Match(log, @"(?i)timescaledb version (?:is )?(\d{5,6})\b").Groups[1]) ?? 0;
+        var number = Number(TimescaleVersion().Match(log).Groups[1]) ?? 0;
         return new(
             "TimescaleDB",
             $"{number / 10_000}.{number / 100 % 100}.{number % 100}",
@@ -92,6 +92,9 @@ internal sealed partial record ZabbixStartLog(ZabbixStartState State, string Lin
 
     [GeneratedRegex(@"^\S+ completed ([0-9]{1,3})% of database upgrade")]
     private static partial Regex Progress();
+
+    [GeneratedRegex(@"(?i)timescaledb version (?:is )?(\d{5,6})\b")]
+    private static partial Regex TimescaleVersion();
 
     // Z3008 is a duplicate key.
     [GeneratedRegex(@"(?s)^\S+ \[Z300[58]\] query failed[a-z ]*: \[\w+\] (?:PGRES_\w+:)?(.*?)(?:\s+\[[A-Za-z]+ .*)?$")]

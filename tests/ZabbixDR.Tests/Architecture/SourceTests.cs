@@ -29,6 +29,23 @@ public sealed class SourceTests
         Assert.Equal([1, 5], LongLines([wide, RawQuotes, wide, RawQuotes, wide, RawQuotes + wide + RawQuotes]));
     }
 
+    // In Turkish, I is not the upper case of i. A generated regular expression has the invariant culture by default.
+    [Fact]
+    public void No_match_or_comparison_depends_on_the_culture_of_the_user()
+    {
+        var ofCulture = new Regex(
+            @"WildcardOptions\.IgnoreCase|(?<!Generated)Regex(\.\w+)?\(.*(\(\?i|IgnoreCase)|= RegexOptions\.IgnoreCase"
+            + @"|\.To(Lower|Upper)\(|String(Comparer|Comparison)\.CurrentCulture|string\.Compare\([^,]+,[^,]+\)",
+            RegexOptions.Singleline);
+        var statements = Directory
+            .EnumerateFiles(Path.Combine(ModuleSession.RepositoryRoot, "src"), "*.cs", SearchOption.AllDirectories)
+            .Where(file => !file.Contains("/obj/", StringComparison.Ordinal))
+            .SelectMany(file => File.ReadAllText(file).Split(";\n"))
+            .Where(text => !text.Contains("CultureInvariant", StringComparison.Ordinal));
+
+        Assert.DoesNotContain(statements, ofCulture.IsMatch);
+    }
+
     // An arm of a switch only recognises the name, as in a user's cron job.
     [Theory]
     [InlineData("Psql.cs", """["/]psql"(?! =>)|psql -|Command\(\s*Psql\.Program|-XA|ON_ERROR_STOP|"--username""")]

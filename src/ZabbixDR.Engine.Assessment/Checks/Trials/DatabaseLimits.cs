@@ -51,7 +51,10 @@ internal sealed record DatabaseLimits(string Status, string Postgres, PgExtensio
     }
 
     private string? Limit(string software, string name) =>
-        Regex.Match(Status, $$"""(?i)"database": ?"{{software}}"[^{}]*"{{name}}": ?"([0-9][0-9.x]*)""") is
+        Regex.Match(
+            Status,
+            $$"""(?i)"database": ?"{{software}}"[^{}]*"{{name}}": ?"([0-9][0-9.x]*)""",
+            RegexOptions.CultureInvariant) is
         { Success: true } found ? found.Groups[1].Value : null;
 
     // A limit of 18.x or 2.23 includes all releases that begin with its numbers.

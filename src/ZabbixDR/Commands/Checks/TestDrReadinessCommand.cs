@@ -140,5 +140,5 @@ public sealed class TestDrReadinessCommand : ThresholdsCmdlet
     }
 
     private IReadOnlyList<string> Matching(string[] included, string[] excluded) => ReadinessChecks.Matching(
-        Deployment.Topology, included, excluded, id => WildcardPattern.Get(id, WildcardOptions.IgnoreCase).IsMatch);
+        Deployment.Topology, included, excluded, id => NameFilter.Pattern(id).IsMatch);
 }

@@ -146,7 +146,7 @@ public sealed class RestoreZabbixHostCommand : ZabbixUndoCmdlet
     }
 
     private static HostName Parse(string name) => WildcardPattern.ContainsWildcardCharacters(name)
-        ? new HostName(name, WildcardPattern.Get(name, WildcardOptions.IgnoreCase).IsMatch)
+        ? new HostName(name, NameFilter.Pattern(name).IsMatch)
         : new HostName(name);
 
     private async Task<ZabbixUndo<ZabbixHostRestore>> PrepareAsync(CancellationToken cancellation)

@@ -25,9 +25,13 @@ public sealed class NameFilter
             return null;
         }
 
-        var patterns = Array.ConvertAll(names, name => WildcardPattern.Get(name, WildcardOptions.IgnoreCase));
+        var patterns = Array.ConvertAll(names, Pattern);
         return text => names.Contains(text, StringComparer.OrdinalIgnoreCase) || patterns.Any(one => one.IsMatch(text));
     }
+
+    /// <summary>A pattern that ignores case, and the culture: in Turkish, I is not the upper case of i.</summary>
+    internal static WildcardPattern Pattern(string text) =>
+        WildcardPattern.Get(text, WildcardOptions.IgnoreCase | WildcardOptions.CultureInvariant);
 
     /// <summary>Adds names.</summary>
     /// <param name="names">The names, or null.</param>
@@ -64,7 +68,7 @@ public sealed class NameFilter
         var chosen = new HashSet<T>();
         foreach (var name in _names.Distinct(StringComparer.OrdinalIgnoreCase))
         {
-            var pattern = WildcardPattern.Get(name, WildcardOptions.IgnoreCase);
+            var pattern = Pattern(name);
             var found = things
                 .Where(thing => namesOf(thing).Any(text => text is not null && pattern.IsMatch(text))).ToList();
             if (found.Count == 0 && !WildcardPattern.ContainsWildcardCharacters(name))
