@@ -61,10 +61,12 @@ internal static class UnitStart
 
     private static List<string> Options(UnitRequest request, UnitFolder folder)
     {
-        // Type exec: systemd-run returns when the program runs, or reports that it cannot be run.
+        // Type exec: systemd-run returns when the program runs, or reports that it cannot be run. Without a
+        // description, systemctl and the journal would show the whole script.
         List<string> options =
         [
             "--quiet", "--collect", "--service-type=exec", $"--unit={request.Name.Service}",
+            "--description=Background work of ZabbixDR",
             $"--uid={request.User}", "--setenv=LC_ALL=C", "--setenv=TZ=UTC",
             $"--property=StandardOutput=append:{folder.Output}", $"--property=StandardError=append:{folder.Output}",
             "--property=KillMode=control-group", $"--property=TimeoutStopSec={Milliseconds(request.StopGrace)}",
