@@ -28,7 +28,10 @@ internal sealed class KeptSetsRestored : Check<DrillRecords>
         var faults = sets.Select(set => FaultOf(set, records, now)).OfType<DrCheck>()
             .Concat(records.Failures.Select(failure => Verdict.Unknown(failure, Expected)));
         var actual = $"{restored} of {sets.Count} kept backups have passed a drill";
-        return sets is [] ? [] : faults.DefaultIfEmpty(Verdict.Pass(null, Expected, actual));
+        var verdict = restored == 0
+            ? Verdict.Skipped(null, "no kept backup has been drilled yet")
+            : Verdict.Pass(null, Expected, actual);
+        return sets is [] ? [] : faults.DefaultIfEmpty(verdict);
     }
 
     protected override async Task<DrillRecords> ReadAsync(

@@ -35,6 +35,10 @@ public sealed class KeptDrillsTests
     }
 
     [Fact]
+    public void The_check_does_not_pass_before_a_kept_set_was_drilled() =>
+        Assert.Equal(CheckStatus.Skipped, Assert.Single(KeptSetsRestored.Evaluate(s_sets, On(), s_now)).Status);
+
+    [Fact]
     public void A_node_keeps_the_last_pass_and_the_last_failure_of_each_set_that_exists()
     {
         var (failed, other) = (Drill("year", 5, "drill.restore"), Drill("gone", 3) with { Repository = 2 });
