@@ -1,6 +1,8 @@
+using ZabbixDR.Engine;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Others;
 using ZabbixDR.Engine.Configuration.Paths;
+using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Configuration.Compare;
@@ -143,7 +145,7 @@ public sealed class ConfigurationComparison
         var (found, failures) = (new List<DrConfigurationDifference>(), new List<DrException>());
         await foreach (var outcome in nodes.ForEachAsync(work, throttleLimit, cancellation).ConfigureAwait(false))
         {
-            found.AddRange(outcome.Value ?? []);
+            found.AddRange(WithoutOwnDropIn(outcome.Value ?? []));
             if (outcome.Failure is { } failure)
             {
                 failures.Add(failure);
@@ -151,6 +153,18 @@ public sealed class ConfigurationComparison
         }
 
         return new ConfigurationComparisonOutcome(found, failures);
+    }
+
+    // It is no configuration of the user's, and neither is a folder that differs only by it.
+    private static IEnumerable<DrConfigurationDifference> WithoutOwnDropIn(
+        IReadOnlyList<DrConfigurationDifference> all)
+    {
+        var isOwn = all.ToLookup(one => UnixPath.Name(one.Path) == ArchiveGaps.OwnDropIn);
+        return isOwn[false].Where(one => one.Change == DrConfigurationChange.Changed
+            || !HasBelow(isOwn[true], one) || HasBelow(isOwn[false], one));
+
+        static bool HasBelow(IEnumerable<DrConfigurationDifference> others, DrConfigurationDifference folder) =>
+            others.Any(one => one.Path.StartsWith($"{folder.Path}/", StringComparison.Ordinal));
     }
 
     // The comparison fills in the rest.

@@ -11,6 +11,9 @@ namespace ZabbixDR.Engine.Configuration.References;
 /// <param name="Changed">Those that would come back as they were at the time of the archive.</param>
 internal sealed record ArchiveGaps(string Node, IReadOnlyList<string> Missing, IReadOnlyList<string> Changed)
 {
+    /// <summary>After -LeaveZabbixStopped, this drop-in enables the unit again at its next start.</summary>
+    public const string OwnDropIn = "zabbixdr-enable.conf";
+
     /// <summary>The files that the services read and that no archive would have.</summary>
     public IReadOnlyList<string> LeftOut { get; init; } = [];
 
@@ -43,12 +46,11 @@ internal sealed record ArchiveGaps(string Node, IReadOnlyList<string> Missing, I
 
         // A run leaves the unit's folder of drop-ins behind, and with -LeaveZabbixStopped one of its own until the next
         // start. A rebuild needs neither.
-        const string Own = "zabbixdr-enable.conf";
-        absent.RemoveAll(entry => UnixPath.Name(entry.Path) == Own);
+        absent.RemoveAll(entry => UnixPath.Name(entry.Path) == OwnDropIn);
         foreach (var folder in folders.Where(path => path.EndsWith(".service.d", StringComparison.Ordinal)).ToList())
         {
             var names = await NodeFiles.NamesAsync(node, folder, cancellation).ConfigureAwait(false);
-            absent.RemoveAll(entry => entry.Path == folder && names.All(name => name == Own));
+            absent.RemoveAll(entry => entry.Path == folder && names.All(name => name == OwnDropIn));
         }
 
         var changed = used.SelectMany(one => usage.PartsOf(one.Found)).DistinctBy(entry => entry.Path)

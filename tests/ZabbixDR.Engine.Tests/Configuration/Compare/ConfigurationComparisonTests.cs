@@ -37,6 +37,21 @@ public sealed class ConfigurationComparisonTests
     }
 
     [RootFact]
+    public async Task The_drop_in_of_a_run_is_no_difference()
+    {
+        await using var here = new LocalConfiguration();
+        here.Write("file", "x");
+        var archive = await here.BackUpAsync();
+
+        here.Write("a.service.d/zabbixdr-enable.conf", "x");
+        here.Write("b.service.d/zabbixdr-enable.conf", "x");
+        var users = here.Write("b.service.d/limits.conf", "x");
+
+        var paths = (await CompareAsync(here, archive)).Select(one => one.Path).Except([here.Folder]);
+        Assert.Equal([Path.GetDirectoryName(users)!, users], paths);
+    }
+
+    [RootFact]
     public async Task Each_change_is_one_difference_with_what_changed()
     {
         await using var here = new LocalConfiguration();
