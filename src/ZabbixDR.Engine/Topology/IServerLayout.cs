@@ -15,6 +15,9 @@ public interface IServerLayout
     /// <summary>Whether the user names sites, in the topology and in commands.</summary>
     bool HasSites { get; }
 
+    /// <summary>The unit of a single server, for advice that is given without asking the node.</summary>
+    string? ServerUnit { get; }
+
     /// <summary>The systemd unit that starts and stops PostgreSQL on a node.</summary>
     string Unit(PlatformLayout platform);
 

@@ -32,6 +32,8 @@ public static class ServerLayouts
 
         public bool HasSites => true;
 
+        public string? ServerUnit => null;
+
         public string Unit(PlatformLayout platform) => patroni?.Unit ?? platform.PatroniUnit;
 
         public string? ConfigDirectory(PlatformLayout platform) => null;
@@ -46,6 +48,8 @@ public static class ServerLayouts
         public bool HasPatroni => false;
 
         public bool HasSites => false;
+
+        public string ServerUnit => unit;
 
         public string Unit(PlatformLayout platform) => unit;
 

@@ -86,7 +86,7 @@ public sealed class SingleServerYearsTests(LabFixture fixture) : SingleServerReb
         var (rebuild, newer) = ($"Restore-DrCluster -Immediate -BackupSet '{kept}'", Sets().Select(set => set.Label));
         var mask = $"systemctl mask --now postgresql@{MajorUpgrade.Version}-main";
         Refuse($"Get-PgBackRestBackup {kept} | Restore-PgPointInTime", "RecoveryTargetUnreachable", rebuild);
-        Refuse(rebuild, "TopologyDiffers", "Nothing was changed", "systemctl mask --now", "postgres.version to");
+        Refuse(rebuild, "TopologyDiffers", "Nothing was changed", mask, "postgres.version to");
         ChangeTopology(_ => oldTopology);
         Refuse(rebuild, "HostsNotPrepared", mask);
         await ShellAsync(mask);

@@ -79,6 +79,7 @@ public static class ReadRecoveryWindows
             : windows with
             {
                 PostgresVersion = deployment.Topology.Postgres?.Version,
+                ServerUnit = deployment.Layout.ServerUnit,
                 HasFailovers = deployment.Layout.HasPatroni,
             };
 

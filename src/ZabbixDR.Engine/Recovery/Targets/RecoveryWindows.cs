@@ -25,6 +25,9 @@ public sealed record RecoveryWindows(
     /// <summary>The major version of the programs that a recovery uses; null if it is not known.</summary>
     internal int? PostgresVersion { get; init; }
 
+    /// <summary>The unit of a single server; null for a cluster.</summary>
+    internal string? ServerUnit { get; init; }
+
     /// <summary>Whether a timeline may have begun with the promotion of a standby.</summary>
     internal bool HasFailovers { get; init; }
 
