@@ -33,7 +33,7 @@ public sealed class ClashTests
         using var session = TestCmdlets.Open();
 
         Assert.Matches(
-            "^3[.]36[.].* in ZabbixDR$",
+            "^3[.]37[.].* in ZabbixDR$",
             session.Run("Get-TestContext Google.Protobuf").Require().As<string>().Single());
         Assert.Matches(" in ZabbixDR$", session.Run("Get-TestContext dotnet-etcd").Require().As<string>().Single());
     }
