@@ -261,7 +261,9 @@ public sealed partial class ZabbixSqlTests(PlainPostgres postgres) : IClassFixtu
         var undo = await Assert.ThrowsAsync<DrException>(() => change.UndoAsync());
 
         const string Why = "from Zabbix 7.4, and its rows do not fit the tables of Zabbix 8.0";
-        Assert.All([host, undo], refusal => Assert.Matches($"^Undoing .*{Why}.*changed.$", refusal.Message));
+        Assert.All(
+            [host, undo],
+            refusal => Assert.Matches($"^Undoing .*{Why}.*changed.$", refusal.ForUser(hasChanged: false).Message));
         Assert.All([host, undo], refusal => Assert.Equal("CommandFailed", refusal.Id));
     }
 
