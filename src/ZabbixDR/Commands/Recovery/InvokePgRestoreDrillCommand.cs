@@ -1,6 +1,5 @@
 using System.Management.Automation;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
-using ZabbixDR.Pipeline.Output;
 using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
