@@ -21,8 +21,8 @@ public sealed partial class IdPageTests
     {
         // The compiler passes the name of the calling method as the last argument of these methods.
         var raised = Staged.Engine.Literals.Concat(Staged.Cmdlets.Literals)
-            .Where(one => one.TakenBy is
-                { ReturnType.Name: "DrException", Name: "Of" or "Refusal" or "Refused" or "Saying" })
+            .Where(one => one.TakenBy?.ReturnType.Name == "DrException"
+                && one.TakenBy.Name is "Of" or "Refusal" or "Refused" or "Saying")
             .Select(literal => literal.Text).ToList();
         var listed = Ids("errors.md");
 
