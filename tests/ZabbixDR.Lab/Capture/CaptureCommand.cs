@@ -16,7 +16,7 @@ internal static class CaptureCommand
         var running = new Option<bool>("--running")
         {
             Description = "Try a part on the lab that is up, and reset it afterwards. Its output fits the manual only "
-                + "with the default generation and --etcd3 A.",
+                + "with the generation single, or with the default one and --etcd3 A.",
         };
         var command = new Command(
             "capture",
@@ -37,31 +37,30 @@ internal static class CaptureCommand
         var phases = Phases.OnConsole();
         if (module is null)
             await phases.RunAsync("module built and staged", () => Repository.StageModuleAsync(cancellation));
-        var running = isRunning ? TwoSiteLab.Open(name) : null;
-        if (running is null) await Lifecycle.DownAsync(name, cancellation);
-        try
+        module = Path.GetFullPath(module ?? Repository.StagedModule);
+        var ordered = Scenes.Parts.Keys.Where(parts.Contains);
+        foreach (var ofLayout in ordered.GroupBy(part => part == Scenes.SingleServerPart))
         {
             // As in the manual's example, site A has the majority of etcd.
-            var lab = running
-                ?? await Lifecycle.UpAsync(new LabPlan(name, Generation.Default, "A"), phases, cancellation);
-            var scenes = new Scenes(lab, Path.GetFullPath(module ?? Repository.StagedModule), phases, cancellation);
-            await scenes.PrepareAsync();
-            foreach (var (part, play) in Scenes.Parts.Where(one => parts.Contains(one.Key)))
+            var plan = ofLayout.Key
+                ? new LabPlan(name, Generation.SingleServer, "B")
+                : new LabPlan(name, Generation.Default, "A");
+            var running = isRunning ? TwoSiteLab.Open(name) : null;
+            if (running is not null && running.Plan.Generation.IsSingle != ofLayout.Key)
+                throw new LabException($"the part {ofLayout.First()} needs the generation {plan.Generation.Name}");
+            if (running is null) await Lifecycle.DownAsync(name, cancellation);
+            try
             {
-                await play(scenes);
-
-                // This part's full backup expires the oldest WAL. Each later search would warn that the archive begins
-                // too late, so the other parts start from the saved state.
-                if (part == "start" && parts.Length > 1)
-                {
-                    await lab.ResetAsync(cancellation);
-                    await scenes.PrepareAsync();
-                }
+                var lab = running ?? await Lifecycle.UpAsync(plan, phases, cancellation);
+                var scenes = new Scenes(lab, module, phases, cancellation);
+                await scenes.PrepareAsync();
+                foreach (var part in ofLayout) await Scenes.Parts[part](scenes);
             }
-        }
-        finally
-        {
-            await (running?.ResetAsync(CancellationToken.None) ?? Lifecycle.DownAsync(name, CancellationToken.None));
+            finally
+            {
+                await (running?.ResetAsync(CancellationToken.None)
+                    ?? Lifecycle.DownAsync(name, CancellationToken.None));
+            }
         }
     }
 }

@@ -3,16 +3,38 @@ namespace ZabbixDR.Lab;
 /// <summary>What happens on the lab for the manual's sample output, and which page shows which command.</summary>
 internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, CancellationToken cancellation)
 {
+    /// <summary>The part that runs on a single server. The others run on a cluster.</summary>
+    public const string SingleServerPart = "single-server";
+
+    private const string SingleServer = "docs/guide/single-server.md";
     private const string Start = "docs/guide/getting-started.md";
     private const string Steps = "docs/guide/single-steps.md";
     private const string SiteLost = "docs/recovery/site-lost.md";
     private const string Failover = "Invoke-DrFailover -To B -Fenced A";
     private const string HostsScript = "tests/ZabbixDR.Lab/Capture/change-hosts.ps1";
 
+    // The lab's PowerShell belongs to no package, and its storage looks like a disk of the host.
+    private const string LabOnlySettings =
+        $$"""
+
+        readiness:
+          accepted:
+            repository.location: { status: warn, reason: the volume outlives the host, until: 2030-12-31 }
+            configuration.location: { status: warn, reason: the volume outlives the host, until: 2030-12-31 }
+
+        configuration:
+          exclude: [{{OperatorShell.PowerShellOnHost}}]
+
+        """;
+
     private readonly Terminal _terminal = new(lab, module, cancellation);
+
+    // A search that begins before the archive does would warn of that. The pages search the last minute.
+    private Task _archiveIsOldEnough = Task.CompletedTask;
 
     public static OrderedDictionary<string, Func<Scenes, Task>> Parts { get; } = new()
     {
+        [SingleServerPart] = scenes => scenes.ProtectAndRecoverServerAsync(),
         ["start"] = scenes => scenes.GetStartedAsync(),
         ["data"] = scenes => scenes.DeleteDataAsync(),
         ["point-in-time"] = scenes => scenes.RecoverDatabaseAsync(),
@@ -21,19 +43,47 @@ internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, Cance
         ["rebuild"] = scenes => scenes.RebuildSiteAsync(),
     };
 
-    /// <summary>Makes the deployment ready, as the demo does.</summary>
-    public Task PrepareAsync()
+    /// <summary>Makes a cluster ready, as the demo does. A single server gets only PowerShell and the module.</summary>
+    public async Task PrepareAsync()
     {
+        if (lab.Plan.Generation.IsSingle)
+        {
+            await Lifecycle.LayOutAsync(lab, cancellation);
+            OperatorShell.ShareWithHost(new Volumes(lab.Paths), module);
+            await lab.StartAsync(lab.Hosts, cancellation);
+            await lab.WaitHealthyAsync(cancellation: cancellation);
+            return;
+        }
+
         DemoTopology.Write(lab);
-        return phases.RunAsync("settings and first backups", () => _terminal.TypeAsync(
+        await phases.RunAsync("settings and first backups", () => _terminal.TypeAsync(
             $"& '{Repository.In(Demo.PrepareScript)}'",
             "Invoke-PgBackRestBackup Full; Save-EtcdSnapshot; Backup-DrConfiguration"));
+        _archiveIsOldEnough = Task.Delay(TimeSpan.FromMinutes(1), cancellation);
+    }
+
+    private async Task ProtectAndRecoverServerAsync()
+    {
+        await phases.RunAsync("discovery", () => _terminal.TypeAsync("New-DrTopology ./zabbixdr.yaml -FromNode local"));
+        EditTopology(text => text.Replace("\nconfiguration:\n", LabOnlySettings, StringComparison.Ordinal));
+        await ShowAsync("Initialize-DrDeployment /mnt/backup/pgbackrest -RepositorySite external", SingleServer);
+        await ShowAsync("Invoke-PgBackRestBackup -Type Full", Steps);
+        await ShowAsync("Invoke-PgRestoreDrill", Steps);
+
+        EditTopology(text => text.Replace("{ full: 4 }", "{ full: 4, keep: true }", StringComparison.Ordinal));
+        await phases.RunAsync("a retention that keeps backups", () => _terminal.TypeAsync(
+            "Install-PgBackRestConfiguration -Merge; Install-DrSchedule; Backup-DrConfiguration"));
+        await ShowAsync(
+            "Invoke-PgBackRestBackup Full -KeepUntil 2030-06-30 -KeepReason 'Before the upgrade'",
+            "docs/guide/keeping-backups.md");
+
+        await FaultScript.OfData(lab).CallAsync(lab.Plan.FirstServer.Name, "damage_control_file", null, cancellation);
+        await ShowAsync("Get-DrScenario", "README.md", SingleServer);
     }
 
     private async Task GetStartedAsync()
     {
-        await ShowAsync("Invoke-PgBackRestBackup -Type Full", Steps);
-        await ShowAsync("Invoke-PgRestoreDrill", Steps);
+        await phases.RunAsync("restore drill", () => _terminal.TypeAsync("Invoke-PgRestoreDrill"));
         await ShowAsync("Test-DrReadiness -Summary", Start);
         await _terminal.TypeAsync("Export-DrReport ./report.html");
         await Prerequisites.EnsureBrowserAsync(phases, cancellation);
@@ -50,17 +100,18 @@ internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, Cance
     {
         await lab.Edge.StartAsync(phases, cancellation);
         await InZabbixAsync("Create");
+        await _archiveIsOldEnough;
         await InZabbixAsync("Delete");
-        await ShowAsync("Find-PgRecoveryTarget -After 5m -User Admin -ArchiveWal", "docs/recovery/data-deleted.md");
+        await ShowAsync("Find-PgRecoveryTarget -After 1m -User Admin -ArchiveWal", "docs/recovery/data-deleted.md");
         await ShowAsync("Restore-ZabbixHost web01", "docs/recovery/restore-host.md");
 
         await InZabbixAsync("Disable");
         await ShowAsync(
-            "$mistake = Find-PgRecoveryTarget -After 5m -User Admin -All -ArchiveWal", "docs/recovery/undo-change.md");
+            "$mistake = Find-PgRecoveryTarget -After 1m -User Admin -All -ArchiveWal", "docs/recovery/undo-change.md");
 
         await lab.QueryAsync(await lab.LeaderAsync(cancellation), "zabbix", $"DROP TABLE {Demo.Table}", cancellation);
         await ShowAsync(
-            "$mistake = Find-PgRecoveryTarget -After 5m -ExcludeHousekeeping -ArchiveWal",
+            "$mistake = Find-PgRecoveryTarget -After 1m -ExcludeHousekeeping -ArchiveWal",
             "docs/recovery/restore-table.md");
     }
 
@@ -68,9 +119,10 @@ internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, Cance
     {
         await lab.Edge.StartAsync(phases, cancellation);
         await InZabbixAsync("Create");
+        await _archiveIsOldEnough;
         await InZabbixAsync("Delete");
         await ShowAsync(
-            "$mistake = Find-PgRecoveryTarget -After 5m -Name web01 -ArchiveWal", "docs/recovery/point-in-time.md");
+            "$mistake = Find-PgRecoveryTarget -After 1m -Name web01 -ArchiveWal", "docs/recovery/point-in-time.md");
         await lab.Edge.StopAsync(cancellation);
         await lab.WaitHealthyAsync(cancellation: cancellation);
     }
@@ -92,8 +144,8 @@ internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, Cance
 
         // By then the standby has noticed, as it has when a person looks.
         await Task.Delay(TimeSpan.FromSeconds(30), cancellation);
-        await ShowAsync("Get-DrScenario", "README.md", SiteLost);
-        await ShowAsync(Failover, "README.md");
+        await ShowAsync("Get-DrScenario", SiteLost);
+        await ShowAsync(Failover, SiteLost);
     }
 
     private async Task RebuildSiteAsync()
@@ -111,12 +163,18 @@ internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, Cance
         await ShowAsync("Invoke-DrSwitchback A", SiteLost);
     }
 
+    private void EditTopology(Func<string, string> edit)
+    {
+        var file = Path.Combine(_terminal.Folder, OperatorFolder.TopologyName);
+        File.WriteAllText(file, edit(File.ReadAllText(file)));
+    }
+
     private Task<string> InZabbixAsync(string action) => _terminal.TypeAsync(
         $"& '{Repository.In(HostsScript)}' {action} {lab.Plan.Host("zbx-siteA").Address}");
 
     private Task ShowAsync(string firstCommand, params string[] pages) => phases.RunAsync(firstCommand, async () =>
     {
-        var blocks = pages.Select(page => new ConsoleBlock(Repository.In(page), firstCommand)).ToList();
+        var blocks = pages.Select(page => new ConsoleBlock(page, firstCommand)).ToList();
         var screen = await _terminal.TypeAsync(blocks[0].Commands);
         blocks.ForEach(block => block.Replace(screen));
     });

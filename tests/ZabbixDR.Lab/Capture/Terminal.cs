@@ -6,16 +6,19 @@ namespace ZabbixDR.Lab;
 
 /// <summary>
 /// A real pwsh on a terminal of 80 by 24, connected to the lab. Each question is answered with yes. It has a host name
-/// of its own and sees the operator's folder as /srv, so that its output names nothing of this machine.
+/// of its own and sees the operator's folder as /srv, so that its output names nothing of this machine. For a single
+/// server it runs on that host, because Initialize-DrDeployment installs jobs where it runs.
 /// </summary>
 internal sealed partial class Terminal(TwoSiteLab lab, string module, CancellationToken cancellation)
 {
     public const string Prompt = "PS> ";
 
-    private const string Shell =
-        "hostname mgmt && mount --bind . /srv && cd /srv && stty cols 80 rows 24 && pwsh -NoProfile -File typed.ps1";
-
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+
+    /// <summary>Its working folder, as a path of this machine.</summary>
+    public string Folder => IsOnHost ? lab.HostFile(lab.Plan.FirstServer.Name, "/srv") : lab.OperatorFolder;
+
+    private bool IsOnHost => lab.Plan.Generation.IsSingle;
 
     /// <summary>Runs the commands in one session, up to the first error.</summary>
     /// <returns>What the screen shows, without colours and progress bars.</returns>
@@ -24,24 +27,14 @@ internal sealed partial class Terminal(TwoSiteLab lab, string module, Cancellati
         string[] script =
         [
             "$ErrorActionPreference = 'Stop'; $ProgressPreference = 'SilentlyContinue'",
-            $"Import-Module '{module}'",
-            "$null = Connect-DrDeployment ./zabbixdr.yaml -WarningAction SilentlyContinue",
+            $"Import-Module '{(IsOnHost ? OperatorShell.ModuleOnHost : module)}'",
+            "if (Test-Path zabbixdr.yaml) { $null = Connect-DrDeployment zabbixdr.yaml -WarningAction Ignore }",
             .. commands.Select(command =>
                 $"Write-Host '{Prompt}{command.Replace("'", "''", StringComparison.Ordinal)}'\n"
                     + $". {{ {command} }} | Out-Default"),
         ];
-        await File.WriteAllLinesAsync(Path.Combine(lab.OperatorFolder, "typed.ps1"), script, cancellation);
-        using var process = (lab.AsOperator(
-            "unshare", "--uts", "--mount", "--propagation=slave", "script", "-qec", Shell, "/dev/null") with
-        {
-            WorkingDirectory = lab.OperatorFolder,
-            Variables = new Dictionary<string, string>
-            {
-                ["XDG_STATE_HOME"] = "/srv/state",
-                ["TERM"] = "xterm",
-                ["LC_ALL"] = "C.UTF-8",
-            },
-        }).Converse();
+        await File.WriteAllLinesAsync(Path.Combine(Folder, "typed.ps1"), script, cancellation);
+        using var process = (IsOnHost ? OnHost() : OnThisMachine()).Converse();
         try
         {
             var screen = Plain(await AnswerAsync(process).WaitAsync(Limit, cancellation));
@@ -53,6 +46,24 @@ internal sealed partial class Terminal(TwoSiteLab lab, string module, Cancellati
             process.Kill(entireProcessTree: true);
         }
     }
+
+    private ExternalCommand OnHost() => lab.Machine(lab.Plan.FirstServer.Name)
+        .Command(Script($"PATH=$PATH:{OperatorShell.PowerShellOnHost}"), Timeout.InfiniteTimeSpan);
+
+    private ExternalCommand OnThisMachine() => lab.AsOperator(
+    [
+        "unshare", "--uts", "--mount", "--propagation=slave",
+        .. Script("hostname mgmt && mount --bind . /srv && export XDG_STATE_HOME=/srv/state"),
+    ]) with
+    {
+        WorkingDirectory = lab.OperatorFolder,
+    };
+
+    private static string[] Script(string preparation) =>
+    [
+        "env", "TERM=xterm", "LC_ALL=C.UTF-8", "script", "-qec",
+        $"{preparation} && cd /srv && stty cols 80 rows 24 && pwsh -NoProfile -File typed.ps1", "/dev/null",
+    ];
 
     // A terminal must also answer when a program asks for the position of its cursor.
     private async Task<string> AnswerAsync(Process process)

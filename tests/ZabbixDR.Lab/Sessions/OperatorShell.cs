@@ -10,10 +10,10 @@ namespace ZabbixDR.Lab;
 /// </summary>
 internal sealed class OperatorShell : IAsyncDisposable
 {
-    private const string Mark = "answer ";
+    public const string PowerShellOnHost = "/opt/powershell";
+    public const string ModuleOnHost = "/opt/ZabbixDR";
 
-    private const string PowerShellOnHost = "/opt/powershell";
-    private const string ModuleOnHost = "/opt/ZabbixDR";
+    private const string Mark = "answer ";
 
     private const string Loop = $$"""
         $ErrorActionPreference = 'Stop'; $ConfirmPreference = 'None'; $WarningPreference = 'SilentlyContinue'

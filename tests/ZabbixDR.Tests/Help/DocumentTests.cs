@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.RegularExpressions;
 using ZabbixDR.Tests.Architecture;
 using ZabbixDR.Tests.Hosting;
@@ -9,6 +11,8 @@ namespace ZabbixDR.Tests.Help;
 /// </summary>
 public sealed partial class DocumentTests
 {
+    private const RegexOptions Block = RegexOptions.Multiline | RegexOptions.Singleline;
+
     private static readonly string s_root = ModuleSession.RepositoryRoot;
     private static readonly string s_docs = Path.Combine(s_root, "docs");
 
@@ -79,12 +83,31 @@ public sealed partial class DocumentTests
         Assert.All(Staged.Exported, cmdlet => Assert.Contains($"| [{cmdlet.Name}](cmdlets/{cmdlet.Name}.md) |", list));
     }
 
+    [Fact]
+    public void Every_sample_is_as_the_capture_has_written_it()
+    {
+        var captured = File.ReadAllLines(Path.Combine(s_root, "tests", "ZabbixDR.Lab", "Capture", "checksums.txt"));
+
+        var samples =
+            from page in Pages
+            from sample in Sample().Matches(File.ReadAllText(page))
+            let checksum = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(sample.Groups["screen"].Value)))
+            select $"{checksum[..16].ToLowerInvariant()} {Path.GetRelativePath(s_root, page)} {sample.Groups["first"]}";
+
+        var differences = samples.Except(captured).Select(line => $"not captured: {line[17..]}")
+            .Concat(captured.Except(samples).Select(line => $"not in the manual: {line}"));
+        Assert.True(!differences.Any(), $"Run lab capture.\n{string.Join('\n', differences)}");
+    }
+
+    [GeneratedRegex(@"^```console\n(?<screen>PS> (?<first>[^\n]+).*?)\n```$", Block)]
+    private static partial Regex Sample();
+
     // A block, a line of captured output, or a command within a sentence or a table. There it may lack parameters,
     // except as the last cell of a row in a procedure. An ellipsis stands for what is left out.
     [GeneratedRegex(
         @"^```powershell\n(?<code>.*?)^```$|^PS> (?<code>[^\n]+)"
             + @"|(?<inline>(?<=\| )(?<cell>(?=`[^`\n]+` \|$))|)`(?<code>[A-Z][a-z]+-[A-Z][^`…]*)`",
-        RegexOptions.Multiline | RegexOptions.Singleline)]
+        Block)]
     private static partial Regex CodeInMarkdown();
 
     // An indented command, up to its explanation in the next column.
