@@ -15,7 +15,7 @@ public sealed class InvokeTestRefusalCommand : DeploymentCmdlet
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
         var permit = AskToChange("the node", "Change")!;
-        var node = await Deployment.Nodes.ChangingAsync(Deployment.Nodes.All.First(), permit, cancellation);
+        var node = await Deployment.Nodes.ChangingAsync(Deployment.Nodes.All[0], permit, cancellation);
         if (Remedy.Length > 0)
         {
             throw DrException.Refusal(DrErrorKind.Precondition, null, "Testing", "it is refused", Remedy);
