@@ -200,14 +200,17 @@ internal static class CommandLine
         {
             Description = "Delays the packets that the management host sends instead.",
         };
+        var s3 = new Option<bool>("--s3") { Description = "Delays the packets that the object store sends instead." };
         command.Add(milliseconds);
         command.Add(loss);
         command.Add(management);
+        command.Add(s3);
         return OnLab(command, (lab, parsed, cancellation) =>
         {
             var delay = TimeSpan.FromMilliseconds(parsed.GetRequiredValue(milliseconds));
-            return parsed.GetValue(loss) is >= 0 and <= 100 and var percent
-                ? act(lab, new LinkDelay(delay, percent, parsed.GetValue(management)), cancellation)
+            var link = new LinkDelay(delay, parsed.GetValue(loss), parsed.GetValue(management));
+            return link.LossPercent is >= 0 and <= 100
+                ? act(lab, link with { IsOfObjectStore = parsed.GetValue(s3) }, cancellation)
                 : throw new LabException("--loss takes a percentage from 0 to 100.");
         });
     }

@@ -42,7 +42,7 @@ internal sealed class DelayLine(TwoSiteLab lab)
         string[] arguments =
         [
             link.Delay.TotalMilliseconds.ToString("0", CultureInfo.InvariantCulture),
-            $"--loss={link.LossPercent}", $"--management={link.IsOfManagementHost}",
+            $"--loss={link.LossPercent}", $"--management={link.IsOfManagementHost}", $"--s3={link.IsOfObjectStore}",
         ];
         await new ExternalCommand(["setsid", "--fork", "sh", "-c", """exec "$@" </dev/null >"$LAB_LOG" 2>&1""", "sh",
             .. lab.Network.Inside([.. ThisProgram.Argv, "delay-line", .. arguments, "--name", lab.Plan.Name]).Argv])
@@ -69,13 +69,16 @@ internal sealed class DelayLine(TwoSiteLab lab)
         foreach (var scope in new[] { "all", Device })
             await new ExternalCommand("sysctl", "-qw", $"net.ipv4.conf.{scope}.rp_filter=0")
                 .RunCheckedAsync(cancellation);
-        await (link.IsOfManagementHost ? RouteManagementHostAsync(cancellation) : RouteSitesAsync(cancellation));
+        await (link.IsOfManagementHost || link.IsOfObjectStore
+            ? RouteOwnPacketsAsync(link.IsOfObjectStore ? LabS3.Address : "all", cancellation)
+            : RouteSitesAsync(cancellation));
         await File.WriteAllTextAsync(RecordFile, $"{link}", cancellation);
         Relay(device, link);
     }
 
-    // The router is the management host. Its own packets come back with one of its addresses as their source.
-    private async Task RouteManagementHostAsync(CancellationToken cancellation)
+    // The router is the management host, and has the object store. Its own packets come back with one of its addresses
+    // as their source.
+    private async Task RouteOwnPacketsAsync(string from, CancellationToken cancellation)
     {
         await new ExternalCommand("sysctl", "-qw", $"net.ipv4.conf.{Device}.accept_local=1")
             .RunCheckedAsync(cancellation);
@@ -84,7 +87,7 @@ internal sealed class DelayLine(TwoSiteLab lab)
             var (subnet, source) = (lab.Plan.Addresses.Subnet(site), lab.Plan.Addresses.Gateway(site));
             await Ip("route", "add", subnet, "dev", Device, "src", source, "table", RoutingTable)
                 .RunCheckedAsync(cancellation);
-            await Ip("rule", "add", "pref", Preference, "iif", "lo", "to", subnet, "lookup", RoutingTable)
+            await Ip("rule", "add", "pref", Preference, "iif", "lo", "from", from, "to", subnet, "lookup", RoutingTable)
                 .RunCheckedAsync(cancellation);
         }
     }

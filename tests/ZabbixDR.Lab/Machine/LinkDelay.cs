@@ -8,8 +8,13 @@ namespace ZabbixDR.Lab;
 /// </param>
 public sealed record LinkDelay(TimeSpan Delay, int LossPercent = 0, bool IsOfManagementHost = false)
 {
+    /// <summary>Whether they are those that the object store sends instead.</summary>
+    public bool IsOfObjectStore { get; init; }
+
+    private string Sender => IsOfObjectStore ? "the object store" : "the management host";
+
     /// <inheritdoc/>
-    public override string ToString() => IsOfManagementHost
-        ? $"from the management host: {Delay.TotalMilliseconds} ms, {LossPercent}% lost"
+    public override string ToString() => IsOfManagementHost || IsOfObjectStore
+        ? $"from {Sender}: {Delay.TotalMilliseconds} ms, {LossPercent}% lost"
         : $"between sites: {Delay.TotalMilliseconds} ms each way, {LossPercent}% lost";
 }
