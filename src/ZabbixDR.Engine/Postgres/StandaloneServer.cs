@@ -21,7 +21,11 @@ namespace ZabbixDR.Engine.Postgres;
 internal sealed record StandaloneServer(
     string Run, string BinDirectory, string DataDirectory, string? Elsewhere, PostgresSettings Settings)
 {
-    private static readonly string s_startScript = NodeScript.Read("standalone-server.sh");
+    /// <summary>What standalone-server.sh needs before it: the text of its restore_command, and functions.</summary>
+    internal static readonly string Prelude =
+        $"fetch_wal={ShellQuoting.Quote([NodeScript.Read("fetch-wal.sh")])}\n{NodeScript.Read("replay-limits.sh")}\n";
+
+    private static readonly string s_startScript = Prelude + NodeScript.Read("standalone-server.sh");
 
     private const string RecoveryMessages = """{ grep -v 'LOG:  restored log file ' -- "$said" || [ $? = 1 ]; }""";
 

@@ -2,8 +2,8 @@ namespace ZabbixDR.Engine.Postgres;
 
 /// <summary>
 /// The settings of a <see cref="StandaloneServer"/>. They are on its command line, so they override every configuration
-/// file, also those in the backup. standalone-server.sh adds what only the node knows: libraries, limits and
-/// the recovery targets that must not count.
+/// file, also those in the backup. standalone-server.sh adds what only the node knows: libraries, limits,
+/// the sizes of the buffers and of pg_wal, and the recovery targets that must not count.
 /// </summary>
 internal static class StandaloneSettings
 {
@@ -61,9 +61,8 @@ internal static class StandaloneSettings
         "pg_prewarm.autoprewarm=off",
     ];
 
-    /// <summary>For a server beside the service: it takes little memory.</summary>
-    public static IReadOnlyList<string> Beside { get; } =
-        ["shared_buffers=256MB", "wal_buffers=-1", "huge_pages=off"];
+    /// <summary>For a server beside the service: it leaves the huge pages to the server in use.</summary>
+    public static IReadOnlyList<string> Beside { get; } = ["wal_buffers=-1", "huge_pages=off"];
 
     /// <summary>For a server that pauses at its target, and can be read there.</summary>
     public static IReadOnlyList<string> Pausing { get; } = ["hot_standby=on", "recovery_target_action=pause"];
@@ -87,7 +86,7 @@ internal static class StandaloneSettings
     /// </summary>
     public static IEnumerable<string> ForKeptData(PostgresSettings postgres) =>
     [
-        .. ForStandby, "restore_command=", "recovery_target_timeline=current",
+        .. ForStandby, "shared_buffers=256MB", "restore_command=", "recovery_target_timeline=current",
         postgres.Version >= FirstWithKeepSize ? "wal_keep_size=100000000" : "wal_keep_segments=10000000",
     ];
 

@@ -1,12 +1,13 @@
 # shellcheck shell=dash
-# Becomes a PostgreSQL server without Patroni.
+# Becomes a PostgreSQL server without Patroni. It follows StandaloneServer.Prelude.
 set -eu
 bin=$1 data=$2 elsewhere=$3 folder=$5
 [ -e "$elsewhere/PG_VERSION" ] || elsewhere=
 in_use=${4:-${elsewhere:-$data}}/postgresql.conf
 shift 5
+printf '%s\n' "${fetch_wal:?}" >"$folder/fetch-wal.sh"
 # Under SELinux, a file keeps the label of the place where it was made, and a confined PostgreSQL needs that of its data.
-# The copy was made beside it, and WAL comes by a spool in the folder.
+# The copy was made beside it, and the folder has its socket and its restore_command.
 if id -Z >/dev/null 2>&1; then chcon -R --reference="${elsewhere:-$data}" -- "$folder" ${elsewhere:+"$data"} || :; fi
 # The service's unit may allow a larger stack, and PostgreSQL refuses a max_stack_depth above the limit.
 ulimit -s "$(ulimit -H -s)"
@@ -41,15 +42,20 @@ fi
 for file in "$in_use" "$data/postgresql.conf" "$folder/libraries.conf"; do
     if setting port "$file" "$data" >/dev/null; then break; fi
 done
-# The libraries that were loaded at the time of the backup may be uninstalled by now, and the host may have less memory.
-for name in shared_preload_libraries session_preload_libraries local_preload_libraries dynamic_library_path shared_buffers; do
+# The libraries that were loaded at the time of the backup may be uninstalled by now.
+for name in shared_preload_libraries session_preload_libraries local_preload_libraries dynamic_library_path; do
     if value=$(setting "$name" "$in_use" "${elsewhere:-$data}"); then set -- -c "$name=$value" "$@"; fi
 done
-# A replay fills pg_wal up to these sizes within minutes. The first cap allows for the largest segments. The second
-# leaves some WAL for a standby that is rewound.
-for cap in max_wal_size=2048 wal_keep_size=128; do
-    if value=$(setting "${cap%=*}" "$file" "$data") && [ "$value" -gt "${cap#*=}" ]; then set -- -c "$cap" "$@"; fi
-done
+# A replay fills pg_wal up to these sizes within minutes. That WAL must also fit the volume of the pg_wal in use, to
+# which it may move. PostgreSQL demands space for two segments. Some WAL is kept for a standby that is rewound.
+WAL_SEGMENT_MB=$(LC_ALL=C "$bin/pg_controldata" -D "$data" | awk '/^Bytes per WAL segment/ { printf "%d", $NF / 1048576 }')
+size=$(free_space "$data/pg_wal/" ${elsewhere:+"$elsewhere/pg_wal/"} | share $((2 * ${WAL_SEGMENT_MB:-16})) 2048)
+set -- -c "max_wal_size=${size}MB" -c "shared_buffers=$(free_memory '' | share 32 4096)MB" "$@"
+if value=$(setting wal_keep_size "$file" "$data") && [ "$value" -gt 128 ]; then set -- -c wal_keep_size=128 "$@"; fi
+case " $* " in *' fsync=off '*) WAL_IS_FLUSHED='' ;; *) WAL_IS_FLUSHED=yes ;; esac
+export WAL_SEGMENT_MB WAL_IS_FLUSHED
+# If the node runs out of memory all the same, the kernel must end this server, and not the one in use.
+echo 1000 2>/dev/null >/proc/self/oom_score_adj || :
 # A primary ignores a target that an earlier recovery has left in its files, but this server would stop there. Only what
 # pgBackRest or ALTER SYSTEM has written counts: the restore removes all older lines of that form.
 for default in '=' _lsn= _name= _time= _xid= _inclusive=on _timeline=latest; do

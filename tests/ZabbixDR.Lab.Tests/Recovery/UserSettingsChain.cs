@@ -79,9 +79,18 @@ public abstract class UserSettingsChain(LabFixture fixture) : RecoveryChain(fixt
         var question = Preview(command);
         RequireDatabases(question);
         Assert.Contains("values that Zabbix has kept in memory", question);
-        Run(command);
+        await using (var calls = await PgBackRestCalls.StartAsync(Lab))
+        {
+            Run(command);
+
+            // Most of the 30 segments come from the queue without a call, and none needs a second call.
+            var replay = (await calls.ReadAsync()).Where(call => call.Contains(" pg_wal/RECOVERYXLOG ")).ToList();
+            Assert.InRange(replay.Count, 1, 29);
+            Assert.All(replay, call => Assert.EndsWith(" --process-max=8", call.TrimEnd()));
+        }
 
         await RequireServiceAsync();
+        Assert.Equal("", await ShellAsync("find \"$1/base\" -name '*zabbixdr*'", data));
         var segments = await ShellAsync("ls \"$1/pg_wal\" | grep -c '^00000001........'  || :", data);
         Assert.InRange(int.Parse(segments, CultureInfo.InvariantCulture), 0, 16);
         Assert.Equal("on\n10GB", await QueryAsync("SHOW summarize_wal; SHOW wal_keep_size"));

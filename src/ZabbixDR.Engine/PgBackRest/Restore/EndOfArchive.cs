@@ -23,8 +23,4 @@ internal static class EndOfArchive
     public static string FetchFromEachAndExit(string program, string get, string numbers) =>
         $"e={NotFound}; for r in {numbers}; do {program} --repo=$r --no-archive-async {get} && exit; "
         + $"[ $? = {NotFound} ] || e={Fatal}; done; exit $e";
-
-    /// <summary>Runs a second call if the first one fails, but not if the archive has ended.</summary>
-    public static string FetchWithRetry(string fetch, string retry) =>
-        $"{fetch} || {{ [ $? != {NotFound} ] && {retry}; }}{StopOnFailure}";
 }

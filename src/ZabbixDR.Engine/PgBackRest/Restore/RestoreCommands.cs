@@ -105,24 +105,13 @@ internal sealed class RestoreCommands(PgBackRestCommands commands)
     }
 
     /// <summary>
-    /// The restore_command of a server that recovers there. It does not use pgBackRest's spool, which belongs to the
-    /// server in use.
-    /// </summary>
-    public string FetchBeside(int repository, string dataDirectory, string lockDirectory) =>
-        AsRestoreCommand(FetchWords(repository, dataDirectory, lockDirectory));
-
-    /// <summary>The same through a script, which gets pgBackRest's command line, the segment and its path.</summary>
-    public string FetchThrough(IEnumerable<string> script, int repository, ScratchPlace place) => AsRestoreCommand(
-        [.. script, ShellQuoting.Quote(FetchWords(repository, place.DataDirectory, place.LockDirectory))]);
-
-    /// <summary>
     /// A restore that keeps each file that is there with the size and the time of the manifest. With --force, --delta
     /// compares no checksums (restoreFile in src/command/restore).
     /// </summary>
     public static IReadOnlyList<string> KeepingFiles(IReadOnlyList<string> restore) =>
         [.. restore.SkipLast(1).Where(argument => argument != "--no-delta"), "--delta", "--force", restore[^1]];
 
-    /// <summary>The same as words. The segment and the file to write must follow.</summary>
+    /// <summary>A synchronous archive-get for a restored copy. The segment and the file to write must follow.</summary>
     public string[] FetchWords(int repository, string dataDirectory, string lockDirectory)
     {
         var fetch = commands.FetchSegment(repository).Where(word => word != PgBackRestCommands.ShortWait).ToList();
@@ -130,31 +119,17 @@ internal sealed class RestoreCommands(PgBackRestCommands commands)
         return [.. fetch.SkipLast(1), .. options, fetch[^1]];
     }
 
-    /// <summary>
-    /// The restore_command of a server that recovers while the service is down. With archive-async, it prefetches into
-    /// a spool in the server's folder. As an argument, the spool would be refused without archive-async.
-    /// </summary>
-    public string FetchAhead(int repository, string dataDirectory, string folder)
-    {
-        string[] ahead =
-        [
-            "env", $"PGBACKREST_SPOOL_PATH={folder}/spool", "PGBACKREST_ARCHIVE_GET_QUEUE_MAX=256MB",
-            PgBackRestCommands.Program, .. commands.Config, $"--stanza={commands.Stanza}",
-            .. PgBackRestCommands.Repository(repository), $"--pg1-path={dataDirectory}", "--archive-timeout=10",
-            .. ScratchOptions($"{folder}/lock"), "--log-level-console=off", "--log-level-stderr=warn", "archive-get",
-        ];
+    /// <summary>The same through the script in a server's folder, which prefetches the next segments.</summary>
+    public string[] PrefetchWords(int repository, string folder, string dataDirectory, string lockDirectory) =>
+    [
+        "sh", $"{folder}/fetch-wal.sh",
+        .. FetchWords(repository, dataDirectory, lockDirectory).Where(word => word != "--no-archive-async"),
+    ];
 
-        // Two asynchronous processes can race for pgBackRest's lock (cmdArchiveGet in get.c). Nobody then fetches the
-        // segment of the loser, and the call times out on a sound archive. So a failure is tried again synchronously.
-        var again = ForSegment(FetchWords(repository, dataDirectory, $"{folder}/lock"));
-        return EndOfArchive.FetchWithRetry(ForSegment(ahead), again);
-    }
-
-    private static string AsRestoreCommand(IEnumerable<string> command) =>
-        ForSegment(command) + EndOfArchive.StopOnFailure;
-
-    private static string ForSegment(IEnumerable<string> command) =>
-        $"{ShellQuoting.Quote([.. command]).Replace("%", "%%", StringComparison.Ordinal)} %f \"%p\"";
+    /// <summary>The restore_command for a program that takes the segment and the file to write.</summary>
+    public static string AsRestoreCommand(IEnumerable<string> fetch) =>
+        $"{ShellQuoting.Quote([.. fetch]).Replace("%", "%%", StringComparison.Ordinal)} %f \"%p\""
+        + EndOfArchive.StopOnFailure;
 
     private static int? Beyond(PgBackRestBackup set, int timeline) => timeline == set.Timeline ? null : timeline;
 

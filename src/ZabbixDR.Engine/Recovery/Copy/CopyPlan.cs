@@ -48,7 +48,7 @@ internal sealed record CopyPlan(
 
     public StandaloneServer Server(DeploymentSession deployment)
     {
-        var (commands, scratch) = (deployment.PgBackRest.RestoreOn(Unit.Place.Node), Unit.Scratch);
+        var (words, scratch) = (Unit.Fetch(deployment, Path.Set.Repository), Unit.Scratch);
 
         // A server that reads ahead asks for more WAL before it has replayed what it has. In a standby, that would look
         // like a stall. Any copy would fail at a damaged segment after its target.
@@ -59,12 +59,12 @@ internal sealed record CopyPlan(
         string[] common = ["fsync=off", "temp_file_limit=-1", .. prefetch];
         if (!IsStandby)
         {
-            var fetch = commands.FetchBeside(Path.Set.Repository, scratch.DataDirectory, scratch.LockDirectory);
+            var fetch = RestoreCommands.AsRestoreCommand(words);
             return Unit.Server(deployment, [.. StandaloneSettings.ForDrill, $"restore_command={fetch}", .. common]);
         }
 
-        var gate = commands.FetchThrough(
-            ["sh", $"{scratch.Directory}/wal-gate.sh", scratch.Directory], Path.Set.Repository, scratch);
+        var gate = RestoreCommands.AsRestoreCommand(
+            ["sh", $"{scratch.Directory}/wal-gate.sh", scratch.Directory, ShellQuoting.Quote(words)]);
         string[] own = ["wal_retrieve_retry_interval=30ms", $"restore_command={gate}", .. common];
         return Unit.Server(deployment, [.. StandaloneSettings.ForStandby, .. own]);
     }

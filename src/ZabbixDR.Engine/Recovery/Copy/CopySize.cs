@@ -12,7 +12,7 @@ internal sealed record CopySize(long Restored, long Wal)
     private const int BestCompression = 32;
 
     /// <summary>The disk space: the files with a margin, the pages that the WAL writes, and the WAL itself.</summary>
-    public long Needed => Restored + (Restored / 10) + Wal + Math.Min(Wal, RetainedWal);
+    public long Needed => Restored + (Restored / 10) + Wal + Math.Min(Wal, RetainedWal) + RoomToRecover.Prefetched;
 
     /// <summary>Estimates the WAL from the start of a backup set to a stop.</summary>
     public static long WalOf(RecoveryWindows windows, RecoveryPath from, CopyStop last)

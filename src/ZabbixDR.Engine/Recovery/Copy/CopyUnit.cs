@@ -29,6 +29,10 @@ internal sealed record CopyUnit(string Id, CopyPlace Place)
     /// <summary>The command with which a user stops and removes the copy.</summary>
     public string EndCommand => $"sudo systemctl stop {Name.Service}";
 
+    /// <summary>The program that fetches the copy's WAL. The segment and the file to write must follow.</summary>
+    public string[] Fetch(DeploymentSession deployment, int repository) => deployment.PgBackRest.RestoreOn(Place.Node)
+        .PrefetchWords(repository, StandaloneServer.FolderOf(Id), Scratch.DataDirectory, Scratch.LockDirectory);
+
     public StandaloneServer Server(DeploymentSession deployment, IEnumerable<string> settings)
     {
         var postgres = Place.SettingsOf(deployment);

@@ -157,7 +157,7 @@ public static class ClusterRestorePlan
         var layout = RebuildLayout.Of(topology);
         var (goal, timeline) = (facts.Goal, facts.Path.Timeline);
         var settings = facts.StartsAt is null ? [] : UseSurvivingData.Settings(timeline);
-        var server = target.Standalone(deployment, set, target.DataDirectory, isBeside: false, settings)
+        var server = target.Standalone(deployment, set, target.DataDirectory, settings)
             .EndingBefore(facts.Path.Gap?.Hole).Above(timeline, facts.Path.Use.HiddenTimeline);
         var restore = deployment.PgBackRest.RestoreOn(target.Node)
             .RestoreSet(set, goal, timeline, target.DataDirectory);

@@ -41,6 +41,7 @@ public sealed partial class RootScriptsTests
         ["copy-old-wal.sh"] = "run by the database's user",
         ["repository-files.sh"] = "run by pgBackRest's user",
         ["known-host.sh"] = "run by pgBackRest's user",
+        ["fetch-wal.sh"] = "run by PostgreSQL",
         ["wal-gate.sh"] = "run by PostgreSQL",
         ["RestoreCommand.cs"] = "run by PostgreSQL",
         ["ArchiveCommand.cs"] = "run by PostgreSQL",

@@ -24,6 +24,6 @@ public sealed class CopySizeTests
         var wal = Array.ConvertAll(stops, stop => CopySize.WalOf(windows, path, stop));
 
         Assert.Equal([3 * counted, 5 * counted, 9 * counted], wal);
-        Assert.Equal(1100 + (6 * counted), new CopySize(1000, wal[0]).Needed);
+        Assert.Equal(1100 + (6 * counted) + (64 << 20), new CopySize(1000, wal[0]).Needed);
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
@@ -72,6 +73,7 @@ internal static class SimulatedScripts
         AsOwner.Functions,
         AsOwner.UserFunction + GuardedNode.Holder,
         GuardedNode.Holder,
+        StandaloneServer.Prelude,
     ];
 
     private static readonly ConcurrentDictionary<string, string> s_seen = new(StringComparer.Ordinal);

@@ -136,8 +136,7 @@ internal sealed record DrillScript(
 
     private StandaloneServer Server(DeploymentSession deployment)
     {
-        var fetch = deployment.PgBackRest.RestoreOn(Place.Node).FetchBeside(
-            Path.Set.Repository, Scratch.DataDirectory, Scratch.LockDirectory);
+        var fetch = RestoreCommands.AsRestoreCommand(Unit.Fetch(deployment, Path.Set.Repository));
         return Unit.Server(deployment, [.. StandaloneSettings.ForDrill, $"restore_command={fetch}"]);
     }
 }

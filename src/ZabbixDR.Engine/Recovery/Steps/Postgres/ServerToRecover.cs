@@ -2,9 +2,11 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.PgBackRest.Restore;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -70,16 +72,13 @@ internal sealed record ServerToRecover(
     /// <param name="deployment">The deployment.</param>
     /// <param name="set">The set.</param>
     /// <param name="data">The directory that it is restored into.</param>
-    /// <param name="isBeside">Whether the service runs meanwhile.</param>
     /// <param name="settings">Further settings, from <see cref="StandaloneSettings"/>.</param>
     public StandaloneServer Standalone(
-        DeploymentSession deployment, PgBackRestBackup set, string data, bool isBeside = false,
-        params IEnumerable<string> settings)
+        DeploymentSession deployment, PgBackRestBackup set, string data, params IEnumerable<string> settings)
     {
         var folder = StandaloneServer.FolderOf(Run);
-        var fetch = isBeside
-            ? deployment.PgBackRest.RestoreOn(Node).FetchBeside(set.Repository, data, $"{folder}/lock")
-            : deployment.PgBackRest.RestoreOn(Node).FetchAhead(set.Repository, data, folder);
+        var fetch = RestoreCommands.AsRestoreCommand(
+            deployment.PgBackRest.RestoreOn(Node).PrefetchWords(set.Repository, folder, data, $"{folder}/lock"));
         var elsewhere = data == DataDirectory ? null : DataDirectory;
         return new StandaloneServer(Run, BinDirectory, data, elsewhere, deployment.Topology.Postgres!)
         {
@@ -189,7 +188,8 @@ internal sealed record ServerToRecover(
         // The data may have grown since the backup, and the copy grows likewise while it recovers. The WAL of
         // another volume moves into the old data.
         room = room with { Obstacles = [.. room.Obstacles.Where(one => one != DataRoom.LinkedWal)] };
-        room.Require(this, Math.Max(needed, room.Used) + (Wal?.Size ?? 0) + leaves.Bytes, isMoved: true);
+        var copy = Math.Max(needed, room.Used + RoomToRecover.Prefetched);
+        room.Require(this, copy + (Wal?.Size ?? 0) + leaves.Bytes, isMoved: true);
         return leaves;
     }
 

@@ -1,0 +1,39 @@
+# shellcheck shell=dash
+# The restore_command of a server that replays archived WAL. The arguments are a call of pgBackRest's archive-get, which
+# ends with the file's name and its path. PostgreSQL runs it in the data directory.
+set -u
+name='' path=''
+eval "name=\${$(($# - 1))} path=\${$#}"
+
+# The spool of the user's configuration belongs to the server in use. Ours is among the temporary files, which each
+# start of PostgreSQL removes and no backup includes. So it has no stale segment, and needs no cleanup.
+spool=$PWD/base/pgsql_tmp/pgsql_tmp.zabbixdr-wal
+
+# The data grows during the replay, and a service may use the same disk. So the queue shrinks with the free space, down
+# to the size that the disk estimates include (RoomToRecover). The replay is one process, and must not wait for a core.
+prefetch() {
+    megabytes=$(df -m --output=avail,size . | awk 'END { n = int(($1 - $2 / 20) / 8); print (n > 512 ? 512 : n < 64 ? 64 : n) }')
+    # pgBackRest queues at least two segments, however large they are.
+    [ "$megabytes" -ge $((2 * ${WAL_SEGMENT_MB:-16})) ] && mkdir -p -- "$spool" || return 2
+    nice -n 10 "$@" --archive-async --archive-missing-retry --archive-timeout=10 --spool-path="$spool" \
+        --archive-get-queue-max="${megabytes}MB" --process-max=8 2>/dev/null
+}
+
+# Starting pgBackRest takes a tenth of the time of a segment's replay. Every fourth call is enough to refill the queue.
+case $name in
+    *.*) (exit 2) ;;
+    *[048C]) prefetch "$@" ;;
+    *) mv -- "$spool"/archive/*/in/"$name" "$path" 2>/dev/null || prefetch "$@" ;;
+esac
+code=$?
+
+# Two asynchronous processes can race for pgBackRest's lock (cmdArchiveGet in get.c), and the call then times out on an
+# intact archive. So only a synchronous call decides that a file is unreadable, and reports why.
+[ "$code" -le 1 ] || exec "$@" --no-archive-async
+
+# PostgreSQL flushes each segment before it reads it (KeepFileRestoredFromArchive). This flushes the next one meanwhile.
+if [ -n "${WAL_IS_FLUSHED:-}" ]; then
+    set -- "$spool"/archive/*/in/*[0-9A-F]
+    sync -- "$1" >/dev/null 2>&1 &
+fi
+exit "$code"
