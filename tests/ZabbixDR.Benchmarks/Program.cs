@@ -34,7 +34,8 @@ if (args is ["--help"] or ["-h"])
         failover, site, cluster and ssh need a lab that is up: default, or the one that ZABBIXDR_LAB names. history,
         failover, site, cluster, the searches and those of undo reset it. undo-values needs the generation reference.
         readiness-single also needs a lab with the name and the generation single. host-files is the first part
-        of configuration, and runs on a lab of any generation.
+        of configuration, and runs on a lab of any generation. replay, replay-s3 and replay-growth need the generation
+        single, and reset the lab.
 
           --only A[,B]     those only; all by default
           --rounds N       how many pairs of runs; 5 by default, and one before that is thrown away
@@ -43,7 +44,8 @@ if (args is ["--help"] or ["-h"])
           --history N      undo: how many MB of history the database gets; 5000 by default
           --module PATH    undo and host-files: the ZabbixDR.psd1 of another build to compare with
           --checkout PATH  edit: another checkout to compare with, after dotnet restore
-          --wal N          the searches: how many MB of WAL they read, and a tenth of them; 2000 by default
+          --wal N          the searches and replays: how many MB of WAL they read; 2000 by default. The searches
+                           also read a tenth of it, and replay-growth half of it and five times as much
           --xfs            recovery: the data is moved to XFS first, which has reflinks
         """);
     return 0;
@@ -69,6 +71,9 @@ foreach (var (name, run) in new (string, Func<int, Task<bool>>)[]
     ("host-files", rounds => ConfigurationBenchmark.HostFilesAsync(rounds, Option("--module"))),
     ("import", ImportBenchmark.RunAsync),
     ("recovery", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new DataDeleted(lab, gibibytes, onXfs))),
+    ("replay", rounds => ReplayBenchmark.LocalAsync(rounds, wal)),
+    ("replay-s3", rounds => ReplayBenchmark.DistantAsync(rounds, wal)),
+    ("replay-growth", rounds => ReplayBenchmark.GrowthAsync(rounds, wal)),
     ("distance", DistanceBenchmark.RunAsync),
     ("history", rounds => HistoryBenchmark.RunAsync(rounds, rows)),
     ("undo", rounds => UndoBenchmark.RunAsync(rounds, history, Option("--module"))),
