@@ -40,6 +40,9 @@ internal static class StandaloneSettings
         (15, Newest, "archive_library="), (16, Newest, "reserved_connections=0"),
         (0, 15, "promote_trigger_file="), (0, 16, "trace_recovery_messages=log"),
 
+        // The start flushes the restored data. File by file, that takes seconds even if pgBackRest has done it already.
+        (14, Newest, "recovery_init_sync_method=syncfs"),
+
         // Debian's folder for the files of the statistics is the one of the server in use.
         (0, 14, "stats_temp_directory=pg_stat_tmp"),
 
