@@ -70,10 +70,13 @@ internal sealed class FindRecoveryLoss(
     private async Task<WalCommit?> FirstLostAsync(
         RecoveryTarget target, RecoveryPath path, WindowSpan followed, WindowSpan own, PgLsn? fork)
     {
-        var lost = target.Kind == RecoveryTargetKind.Latest
-            ? null
-            : await FirstAsync(followed, StartOf(followed, target, path), commit => IsBehind(commit, target, path))
-                .ConfigureAwait(false);
+        WalCommit? lost = null;
+        if (target.Kind != RecoveryTargetKind.Latest)
+        {
+            var start = await StartOfAsync(followed, target, path).ConfigureAwait(false);
+            lost = await FirstAsync(followed, start, commit => IsBehind(commit, target, path)).ConfigureAwait(false);
+        }
+
         return fork is { } left && (lost is null || lost.Lsn >= left)
             ? await FirstAsync(own, left.Position / own.Archive.SegmentSize, commit => commit.Lsn >= left)
                 .ConfigureAwait(false)
@@ -104,7 +107,7 @@ internal sealed class FindRecoveryLoss(
     }
 
     // The number of the segment in which the search for the first lost commit starts.
-    private static long StartOf(WindowSpan span, RecoveryTarget target, RecoveryPath path)
+    private async Task<long> StartOfAsync(WindowSpan span, RecoveryTarget target, RecoveryPath path)
     {
         var archive = span.Archive;
         var stop = PgLsn.Parse(path.Set.LsnStop!);
@@ -114,14 +117,33 @@ internal sealed class FindRecoveryLoss(
             return at.Position / archive.SegmentSize;
         }
 
-        var number = stop.Position / archive.SegmentSize;
-        while (archive.Segments.TryGetValue(span.Span.Way.At(number, archive.SegmentSize), out var file)
-            && file.Time < time - s_clockDifference)
+        // A busy server fills dozens of segments within the tolerance, and each takes a second to read. So this goes
+        // back from the one that was archived at the target, until a segment begins with a commit that is kept.
+        var earliest = FirstArchived(time - s_clockDifference);
+        var likely = Math.Min(FirstArchived(time), span.Span.Last.Number);
+        for (var number = likely; number > earliest && number > likely - MostSegmentsRead; number--)
         {
-            number++;
+            if (archive.Segments.ContainsKey(span.Span.Way.At(number, archive.SegmentSize))
+                && await commits(span.Window.Repository, span.Segment(number)).ConfigureAwait(false) is [var first, ..]
+                && !IsBehind(first, target, path))
+            {
+                return number;
+            }
         }
 
-        return number;
+        return earliest;
+
+        long FirstArchived(DateTimeOffset since)
+        {
+            var number = stop.Position / archive.SegmentSize;
+            while (archive.Segments.TryGetValue(span.Span.Way.At(number, archive.SegmentSize), out var file)
+                && file.Time < since)
+            {
+                number++;
+            }
+
+            return number;
+        }
     }
 
     private async Task<WalCommit?> FirstAsync(WindowSpan span, long from, Predicate<WalCommit> isLost)

@@ -31,6 +31,12 @@ internal sealed class ArchivedCluster
     /// <summary>The size of each segment after compression.</summary>
     public long ArchivedSize { get; init; } = 1;
 
+    /// <summary>How much later than its last commit the storage says that it has got a segment.</summary>
+    public TimeSpan ArchivedAfter { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>The segments in which commits were searched.</summary>
+    public HashSet<WalSegment> Searched { get; } = [];
+
     /// <summary>What waits on the primary to be archived.</summary>
     public IReadOnlyList<PgWaitingWal>? Waiting { get; set; } = [];
 
@@ -51,7 +57,7 @@ internal sealed class ArchivedCluster
     public static PgLsn Lsn(long segment, long offset = 0) => new((segment * Size) + offset);
 
     /// <summary>Writes a commit a minute, each into the next segment.</summary>
-    public ArchivedCluster Write(int timeline, long segment, int minute, int count)
+    public ArchivedCluster Write(int timeline, long segment, int minute, int count, double minutesApart = 1)
     {
         for (var next = 0; next < count; next++)
         {
@@ -65,7 +71,7 @@ internal sealed class ArchivedCluster
             commits.Add(new WalCommit(
                 new PgLsn(Math.Max(Lsn(segment + next).Position, begun) + (CommitAt * (commits.Count + 1))),
                 _transaction++,
-                At(minute + next)));
+                At(minute + (next * minutesApart))));
         }
 
         return this;
@@ -223,6 +229,7 @@ internal sealed class ArchivedCluster
     {
         var wanted = WalSegment.Parse(segment.Name, Size)!.Value;
         Assert.DoesNotContain(wanted, repository == 2 ? LostInSecond!.AsEnumerable() : _lost);
+        Searched.Add(wanted);
         return Task.FromResult<IReadOnlyList<WalCommit>>(_wal[wanted]);
     }
 
@@ -235,7 +242,7 @@ internal sealed class ArchivedCluster
             pair => new RepositoryFile(
                 pair.Key.Name(Size),
                 ArchivedSize,
-                pair.Value.Select(commit => commit.Time).DefaultIfEmpty(s_start).Max().AddSeconds(1)));
+                pair.Value.Select(commit => commit.Time).DefaultIfEmpty(s_start).Max() + ArchivedAfter));
         var archive = new WalArchive
         {
             Id = "17-1",
