@@ -166,7 +166,7 @@ internal sealed class ReplayBenchmark(TwoSiteLab lab, string state)
         {
             var file = Path.Combine(lab.OperatorFolder, name);
             await File.WriteAllTextAsync(file, value);
-            File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            await new ExternalCommand("chmod", "600", file).RunCheckedAsync();
         }
 
         var text = await File.ReadAllTextAsync(lab.TopologyFile);
