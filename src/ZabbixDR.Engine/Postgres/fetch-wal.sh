@@ -15,8 +15,15 @@ prefetch() {
     megabytes=$(df -m --output=avail,size . | awk 'END { n = int(($1 - $2 / 20) / 8); print (n > 512 ? 512 : n < 64 ? 64 : n) }')
     # pgBackRest queues at least two segments, however large they are.
     [ "$megabytes" -ge $((2 * ${WAL_SEGMENT_MB:-16})) ] && mkdir -p -- "$spool" || return 2
+    # If the asynchronous process cannot work here, each segment would wait for the timeout. Three in a row end that.
+    failures=0
+    [ ! -e "$spool/failures" ] || failures=$(wc -l <"$spool/failures")
+    [ "$failures" -lt 3 ] || return 2
     nice -n 10 "$@" --archive-async --archive-missing-retry --archive-timeout=10 --spool-path="$spool" \
         --archive-get-queue-max="${megabytes}MB" --process-max=8 2>/dev/null
+    code=$?
+    if [ "$code" -gt 1 ]; then echo "$name" >>"$spool/failures"; fi
+    return "$code"
 }
 
 # Starting pgBackRest takes a tenth of the time of a segment's replay. Every fourth call is enough to refill the queue.
@@ -30,6 +37,7 @@ code=$?
 # Two asynchronous processes can race for pgBackRest's lock (cmdArchiveGet in get.c), and the call then times out on an
 # intact archive. So only a synchronous call decides that a file is unreadable, and reports why.
 [ "$code" -le 1 ] || exec "$@" --no-archive-async
+[ ! -e "$spool/failures" ] || rm -f -- "$spool/failures"
 
 # PostgreSQL flushes each segment before it reads it (KeepFileRestoredFromArchive). This flushes the next one meanwhile.
 if [ -n "${WAL_IS_FLUSHED:-}" ]; then

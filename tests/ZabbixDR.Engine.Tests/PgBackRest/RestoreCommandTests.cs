@@ -38,6 +38,16 @@ public sealed class RestoreCommandTests : IDisposable
         Assert.Equal(expected, Fetch(Segment, first, second));
 
     [Fact]
+    public void The_prefetch_ends_after_three_failures_in_a_row()
+    {
+        int[] codes = [82, 82, 0, 82, 82, 82, 82, 82];
+
+        Assert.All(codes, code => Assert.Equal(0, Fetch(Segment, code)));
+
+        Assert.Equal(6, Calls.Count(call => call.Contains(" --archive-async ")));
+    }
+
+    [Fact]
     public void Segments_are_prefetched_in_parallel_into_a_spool_that_PostgreSQL_removes()
     {
         Fetch(Segment);
