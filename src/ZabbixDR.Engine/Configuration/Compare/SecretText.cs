@@ -55,7 +55,12 @@ internal static partial class SecretText
     {
         var secret = Named().Match(line);
         var value = secret.Groups["value"];
-        var text = secret.Success && !PlainPath().IsMatch(value.Value) ? line[..value.Index] + Mask : line;
+
+        // A URL's password may contain a word such as "key=". A cut there would remove the @ by which it is recognized.
+        var address = InAddress().Matches(line)
+            .FirstOrDefault(match => match.Index < value.Index && value.Index <= match.Index + match.Length);
+        var end = address?.Index ?? value.Index;
+        var text = secret.Success && !PlainPath().IsMatch(value.Value) ? line[..end] + Mask : line;
         text = InAddress().Replace(text, Mask);
         text = AsOption().Replace(text, Mask);
         text = AfterUser().Replace(text, Mask);

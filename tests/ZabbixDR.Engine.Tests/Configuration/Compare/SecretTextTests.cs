@@ -56,6 +56,10 @@ public sealed class SecretTextTests
 
     [Theory]
     [InlineData("\"zabbix\" \"hunter2\"")]
+    [InlineData("url=postgresql://zabbix:hunter2Key=x@db/zabbix")]
+    [InlineData("url=postgresql://zabbix:hunter2Key=@db/zabbix")]
+    [InlineData("url=postgresql://zabbix:hunter2pass@db:5432/zabbix")]
+    [InlineData("url=postgresql://zabbix:hunter2@keyserver:5432/zabbix")]
     [InlineData("createUser -e 0x80 traps SHA hunter2 AES")]
     [InlineData("ETCDCTL_USER='root:hunter2' etcdctl snapshot save x")]
     public void A_password_after_a_user_name_is_masked(string line) =>
