@@ -7,7 +7,15 @@ internal abstract class WrappedNode(IChangingNode node) : IChangingNode
 {
     public DrTopologyNode Definition => node.Definition;
 
+    public string LoginOutput => node.LoginOutput;
+
+    public (string Address, int Port)? SshEndpoint => node.SshEndpoint;
+
+    public int Greetings => node.Greetings;
+
     public AnswerLimits Limits => node.Limits;
+
+    public void CloseShells() => node.CloseShells();
 
     public Task<CommandResult> RunAsync(ObservingCommand command, CancellationToken cancellation) =>
         node.RunAsync(command, cancellation);
