@@ -10,12 +10,14 @@ eval "name=\${$(($# - 1))} path=\${$#}"
 spool=$PWD/base/pgsql_tmp/pgsql_tmp.zabbixdr-wal
 
 # The data grows during the replay, and a service may use the same disk. So the queue shrinks with the free space, down
-# to the size that the disk estimates include (RoomToRecover). The replay is one process, and must not wait for a core.
+# to the size that the disk estimates include (RoomToRecover). The replay is a single process, which must not wait for
+# a core. So the eight processes that prefetch get a lower priority. Code 2 says that nothing was tried.
 prefetch() {
     megabytes=$(df -m --output=avail,size . | awk 'END { n = int(($1 - $2 / 20) / 8); print (n > 512 ? 512 : n < 64 ? 64 : n) }')
     # pgBackRest queues at least two segments, however large they are.
     [ "$megabytes" -ge $((2 * ${WAL_SEGMENT_MB:-16})) ] && mkdir -p -- "$spool" || return 2
-    # If the asynchronous process cannot work here, each segment would wait for the timeout. Three in a row end that.
+    # If the asynchronous process cannot work here, each segment would wait for the timeout. So after three failures in
+    # a row, nothing more is prefetched.
     failures=0
     [ ! -e "$spool/failures" ] || failures=$(wc -l <"$spool/failures")
     [ "$failures" -lt 3 ] || return 2
@@ -26,7 +28,8 @@ prefetch() {
     return "$code"
 }
 
-# Starting pgBackRest takes a tenth of the time of a segment's replay. Every fourth call is enough to refill the queue.
+# The replay waits for each start of pgBackRest. So only every fourth segment goes through it, which is enough to refill
+# the queue. The others are taken from the queue directly. History files are never queued.
 case $name in
     *.*) (exit 2) ;;
     *[048C]) prefetch "$@" ;;
