@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
+using ZabbixDR.Lab;
 
 namespace ZabbixDR.Benchmarks;
 
@@ -39,7 +40,7 @@ internal sealed record Candidate(string Name, IReadOnlyList<string> Argv)
         while (!ended.IsCompleted)
         {
             (peak, processor) = Look(process, peak, processor);
-            await Task.WhenAny(ended, Task.Delay(20));
+            await ended.EndsWithinAsync(TimeSpan.FromMilliseconds(20));
         }
 
         var elapsed = clock.Elapsed;

@@ -59,7 +59,7 @@ internal sealed class UndoMeter(TwoSiteLab lab, string leader, string state)
         var command = $"Import-Clixml '{FileOf(mistake)}' | Undo-ZabbixChange";
         var run = ModuleCandidate.Of(lab, state, command, module).RunAsync();
         var peak = 0L;
-        while (await Task.WhenAny(run, Task.Delay(500)) != run)
+        while (!await run.EndsWithinAsync(TimeSpan.FromMilliseconds(500)))
         {
             peak = Math.Max(peak, await SizeAsync([.. parents.SelectMany(Directory.GetDirectories).Except(usual)]));
         }
@@ -105,7 +105,7 @@ internal sealed class UndoMeter(TwoSiteLab lab, string leader, string state)
         var run = RunAsync(command);
         while (!parents.SelectMany(Directory.GetDirectories).Any(HasRows))
         {
-            if (await Task.WhenAny(run, Task.Delay(50)) == run)
+            if (await run.EndsWithinAsync(TimeSpan.FromMilliseconds(50)))
             {
                 await run;
                 throw new InvalidOperationException("the copy was not seen");

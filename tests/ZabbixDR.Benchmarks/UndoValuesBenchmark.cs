@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using ZabbixDR.Lab;
 
 namespace ZabbixDR.Benchmarks;
 
@@ -91,7 +92,7 @@ internal sealed class UndoValuesBenchmark(UndoMeter meter, int values)
     private async Task<List<double>> WriteUntilAsync(Task end)
     {
         var seconds = new List<double>();
-        while (await Task.WhenAny(end, Task.Delay(1000)) != end)
+        while (!await end.EndsWithinAsync(TimeSpan.FromSeconds(1)))
         {
             var clock = DateTimeOffset.UtcNow.AddDays(++_day).ToUnixTimeSeconds();
             var wait = await meter.SqlAsync(

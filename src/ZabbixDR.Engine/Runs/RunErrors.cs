@@ -50,7 +50,8 @@ internal sealed class RunErrors(RunHistory history)
     {
         var options = new RunOptions(history, RunLeftovers.None);
         if (told is not { Id: nameof(StepFailed), InnerException: DrException { Id: nameof(StepStopped) } }
-            || options.Choice is not { Action: RunAction.Resume, Command: var resume } || history.EarlierFailures.Any())
+            || options.Choice is not { Action: RunAction.Resume, Command: var resume }
+            || history.EarlierFailures.Count > 0)
         {
             return told.Message;
         }

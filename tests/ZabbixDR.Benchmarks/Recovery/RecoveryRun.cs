@@ -100,7 +100,7 @@ internal sealed class RecoveryRun(Disaster disaster, ConfirmedRows rows)
         {
             await recover();
             var whole = clock.Elapsed.TotalSeconds;
-            if (!await rows.GrowsAsync(s_afterwards) || await Task.WhenAny(served, Task.Delay(s_afterwards)) != served)
+            if (!await rows.GrowsAsync(s_afterwards) || !await served.EndsWithinAsync(s_afterwards))
             {
                 throw new InvalidOperationException("Zabbix or the client does not write after the recovery");
             }

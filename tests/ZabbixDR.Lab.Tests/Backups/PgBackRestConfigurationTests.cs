@@ -350,7 +350,7 @@ public sealed class PgBackRestConfigurationTests(LabFixture fixture)
             "info")).Output;
         return
         [
-            .. System.Text.Json.JsonDocument.Parse(output).RootElement[0]
+            .. System.Text.Json.JsonElement.Parse(output)[0]
                 .GetProperty("backup").EnumerateArray().Select(set => set.GetProperty("label").GetString()!),
         ];
     }

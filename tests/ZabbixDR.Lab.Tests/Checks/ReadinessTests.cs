@@ -182,7 +182,7 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     {
         var leader = await fixture.Lab.LeaderAsync();
         var checking = Task.Run(() => fixture.Session.Run("1..3 | ForEach-Object { Test-DrReadiness }"));
-        while (await Task.WhenAny(checking, Task.Delay(TimeSpan.FromSeconds(2))) != checking)
+        while (!await checking.EndsWithinAsync(TimeSpan.FromSeconds(2)))
         {
             await fixture.Lab.QueryAsync(leader, "postgres", "SELECT pg_create_restore_point('next'), pg_switch_wal()");
         }

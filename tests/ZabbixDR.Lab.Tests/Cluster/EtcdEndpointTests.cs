@@ -26,7 +26,7 @@ public sealed class EtcdEndpointTests(LabFixture fixture) : IDisposable
             var outcome = await fixture.Lab.ExecCheckedAsync(
                 "etcd-1", "env", $"ETCDCTL_ENDPOINTS={endpoint.Endpoint}", "etcdctl", "endpoint", "status", "-w",
                 "json");
-            var status = JsonDocument.Parse(outcome.Output).RootElement[0].GetProperty("Status");
+            var status = JsonElement.Parse(outcome.Output)[0].GetProperty("Status");
             var header = status.GetProperty("header");
             Assert.Equal(Id(header, "member_id"), endpoint.MemberId);
             Assert.Equal(Id(header, "cluster_id"), endpoint.ClusterId);

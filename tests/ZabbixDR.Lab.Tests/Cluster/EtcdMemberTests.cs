@@ -156,7 +156,7 @@ public sealed class EtcdMemberTests(LabFixture fixture)
     private async Task<IReadOnlyDictionary<string, JsonElement>> ListedAsync()
     {
         var outcome = await fixture.Lab.ExecCheckedAsync("etcd-1", "etcdctl", "member", "list", "-w", "json");
-        return JsonDocument.Parse(outcome.Output).RootElement.GetProperty("members").EnumerateArray()
+        return JsonElement.Parse(outcome.Output).GetProperty("members").EnumerateArray()
             .ToDictionary(member => member.GetProperty("ID").GetUInt64().ToString("x", CultureInfo.InvariantCulture));
     }
 

@@ -174,6 +174,6 @@ public sealed class EtcdMembershipTests(LabFixture fixture)
     {
         var outcome = await fixture.Lab.ExecCheckedAsync(
             "etcd-1", "env", "ETCDCTL_ENDPOINTS=https://127.0.0.1:2379", "etcdctl", "member", "list", "-w", "json");
-        return [.. JsonDocument.Parse(outcome.Output).RootElement.GetProperty("members").EnumerateArray()];
+        return [.. JsonElement.Parse(outcome.Output).GetProperty("members").EnumerateArray()];
     }
 }

@@ -59,9 +59,9 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
     {
         var backup = Assert.Single(BackUp().Require().As<DrConfigurationBackup>());
 
-        var manifest = JsonDocument.Parse(
+        var manifest = JsonElement.Parse(
             await HereAsync(
-                "tar", "--extract", "--gzip", "--to-stdout", "--file", backup.Path, "manifest.json")).RootElement;
+                "tar", "--extract", "--gzip", "--to-stdout", "--file", backup.Path, "manifest.json"));
         Assert.Equal("lab", manifest.GetProperty("deployment").GetString());
         Assert.Equal(backup.CreatedAt, manifest.GetProperty("createdAt").GetDateTimeOffset());
         foreach (var node in manifest.GetProperty("nodes").EnumerateArray())
@@ -480,7 +480,7 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
 
         var text = await HereAsync(
             "tar", "--extract", "--gzip", "--to-stdout", "--file", backup.Path, "manifest.json");
-        var manifest = JsonDocument.Parse(text).RootElement;
+        var manifest = JsonElement.Parse(text);
         var node = manifest.GetProperty("nodes").EnumerateArray()
             .Single(one => one.GetProperty("name").GetString() == "pg-siteA");
         var facts = node.GetProperty("facts");

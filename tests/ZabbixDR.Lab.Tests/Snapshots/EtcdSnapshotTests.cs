@@ -280,7 +280,7 @@ public sealed class EtcdSnapshotTests : IDisposable
         var leader = await Lab.LeaderAsync();
         var file = Save().Path;
         var check = Check(file);
-        var status = JsonDocument.Parse(await StatusByEtcdutlAsync(file)).RootElement;
+        var status = JsonElement.Parse(await StatusByEtcdutlAsync(file));
 
         Assert.Equal(
             (
@@ -313,7 +313,7 @@ public sealed class EtcdSnapshotTests : IDisposable
     }
 
     private async Task<long> RevisionByEtcdutlAsync(string file) =>
-        JsonDocument.Parse(await StatusByEtcdutlAsync(file)).RootElement.GetProperty("revision").GetInt64();
+        JsonElement.Parse(await StatusByEtcdutlAsync(file)).GetProperty("revision").GetInt64();
 
     private async Task<string> StatusByEtcdutlAsync(string file)
     {

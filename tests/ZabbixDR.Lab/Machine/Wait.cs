@@ -6,6 +6,13 @@ namespace ZabbixDR.Lab;
 /// <summary>Waits that end, and that say what they were waiting for when they end in vain.</summary>
 internal static class Wait
 {
+    /// <summary>Also true if the task has failed: its exception is thrown where the task itself is awaited.</summary>
+    public static async Task<bool> EndsWithinAsync(this Task task, TimeSpan limit)
+    {
+        await task.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return task.IsCompleted;
+    }
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     /// <param name="what">What shall become true, for the message.</param>

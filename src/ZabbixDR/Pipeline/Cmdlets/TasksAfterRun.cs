@@ -70,7 +70,8 @@ internal static class TasksAfterRun
                 var here = ReadSchedules.OfNodesAsync(deployment, [deployment.Nodes.Here], cancellation);
                 await foreach (var outcome in here)
                 {
-                    var jobs = (outcome.Value ?? []).SelectMany(host => host.Jobs).Where(job => job.MissingFiles.Any());
+                    var jobs = (outcome.Value ?? []).SelectMany(host => host.Jobs)
+                        .Where(job => job.MissingFiles.Count > 0);
                     foreach (var same in jobs.GroupBy(job => string.Join(", ", job.MissingFiles), job => job.Job))
                     {
                         yield return $"The scheduled jobs {string.Join(", ", same)} cannot run without {same.Key}. "

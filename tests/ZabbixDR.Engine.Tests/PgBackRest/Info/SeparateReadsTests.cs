@@ -63,7 +63,8 @@ public sealed class SeparateReadsTests
     [InlineData("--io-timeout=5 --no-archive-async --repo=1", false)]
     [InlineData("--repo=1 --pg1-path=/data.new --lock-path=/var/lib/zabbixdr/server-1/lock", false)]
     public void A_plain_restore_command_may_name_its_repository(string options, bool isLate) => Assert.Equal(
-        isLate, ArchiveCalls.Late([$"71 pgbackrest --stanza=z {options} archive-get 00000005.history x"], "z").Any());
+        isLate,
+        ArchiveCalls.Late([$"71 pgbackrest --stanza=z {options} archive-get 00000005.history x"], "z").Count > 0);
 
     [Fact]
     public void A_call_for_one_repository_with_a_time_limit_is_left_to_that_limit()

@@ -13,7 +13,7 @@ internal sealed class LabPgBackRest(TwoSiteLab lab)
     {
         var output = (await RunAsync(
             host, "--stanza=zabbix-cluster", "--output=json", "--log-level-console=off", "info")).Output;
-        return [.. JsonDocument.Parse(output).RootElement[0].GetProperty("backup").EnumerateArray()];
+        return [.. JsonElement.Parse(output)[0].GetProperty("backup").EnumerateArray()];
     }
 
     /// <summary>The labels of those.</summary>

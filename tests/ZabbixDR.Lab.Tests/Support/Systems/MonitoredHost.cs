@@ -73,7 +73,7 @@ internal sealed class MonitoredHost(LabFixture fixture)
             await Task.WhenAll(s_servers.Select(
                 server => fixture.Lab.ExecAsync(server, "zabbix_server", "-R", "config_cache_reload")));
         }
-        while (await Task.WhenAny(working, Task.Delay(TimeSpan.FromSeconds(4))) != working);
+        while (!await working.EndsWithinAsync(TimeSpan.FromSeconds(4)));
         return await working;
     }
 
