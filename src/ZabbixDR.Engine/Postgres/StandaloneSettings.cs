@@ -64,8 +64,9 @@ internal static class StandaloneSettings
         "pg_prewarm.autoprewarm=off",
     ];
 
-    /// <summary>For a server beside the service: it leaves the huge pages to the server in use.</summary>
-    public static IReadOnlyList<string> Beside { get; } = ["wal_buffers=-1", "huge_pages=off"];
+    // The huge pages belong to the server in use. In a container that may not use them, even huge_pages=try ends the
+    // server with SIGBUS.
+    private static readonly string[] s_memory = ["wal_buffers=-1", "huge_pages=off"];
 
     /// <summary>For a server that pauses at its target, and can be read there.</summary>
     public static IReadOnlyList<string> Pausing { get; } = ["hot_standby=on", "recovery_target_action=pause"];
@@ -81,7 +82,7 @@ internal static class StandaloneSettings
     /// For a server whose data is removed. The limit for prepared transactions may have been raised since the backup.
     /// </summary>
     public static IReadOnlyList<string> ForDrill { get; } =
-        ["archive_mode=off", "max_worker_processes=0", "max_prepared_transactions=1000", .. Beside];
+        ["archive_mode=off", "max_worker_processes=0", "max_prepared_transactions=1000"];
 
     /// <summary>
     /// For a standby on kept data, which is only read. It has no source of WAL, and nothing can promote it. It removes
@@ -97,7 +98,7 @@ internal static class StandaloneSettings
     public static IReadOnlyList<string> ForStandby { get; } =
     [
         "hot_standby=on", "archive_mode=off", "recovery_target_action=pause", "recovery_target=",
-        "recovery_target_time=", "recovery_target_xid=", "recovery_target_lsn=", "recovery_target_name=", .. Beside,
+        "recovery_target_time=", "recovery_target_xid=", "recovery_target_lsn=", "recovery_target_name=",
     ];
 
     /// <summary>For a server that no standby follows: it keeps no WAL for one.</summary>
@@ -108,10 +109,10 @@ internal static class StandaloneSettings
     public static IEnumerable<string> Of(string folder, string data, PostgresSettings postgres) =>
     [
         $"data_directory={data}", $"hba_file={folder}/hba.conf", "ident_file=/dev/null",
-        $"external_pid_file={folder}/pid", "cluster_name=zabbixdr", "huge_pages=try",
+        $"external_pid_file={folder}/pid", "cluster_name=zabbixdr",
         "listen_addresses=", $"port={postgres.Port}", "ssl=off",
         $"unix_socket_directories={folder}", "unix_socket_permissions=0700", "unix_socket_group=",
-        .. s_log, .. s_recovery, .. s_damage, .. s_background,
+        .. s_log, .. s_recovery, .. s_damage, .. s_background, .. s_memory,
         .. s_byVersion.Where(one => postgres.Version >= one.First && postgres.Version <= one.Last)
             .Select(one => one.Setting),
     ];

@@ -21,8 +21,10 @@ prefetch() {
     failures=0
     [ ! -e "$spool/failures" ] || failures=$(wc -l <"$spool/failures")
     [ "$failures" -lt 3 ] || return 2
-    nice -n 10 "$@" --archive-async --archive-missing-retry --archive-timeout=10 --spool-path="$spool" \
-        --archive-get-queue-max="${megabytes}MB" --process-max=8 2>/dev/null
+    # From 2.58 on, pgBackRest fails if its option priority is below its nice value (cfgLoad in load.c). The variable
+    # overrides the user's file. Older versions only warn of it.
+    PGBACKREST_PRIORITY=$(nice -n 10 nice) nice -n 10 "$@" --archive-async --archive-missing-retry \
+        --archive-timeout=10 --spool-path="$spool" --archive-get-queue-max="${megabytes}MB" --process-max=8 2>/dev/null
     code=$?
     if [ "$code" -gt 1 ]; then echo "$name" >>"$spool/failures"; fi
     return "$code"
@@ -38,13 +40,13 @@ esac
 code=$?
 
 # Two asynchronous processes can race for pgBackRest's lock (cmdArchiveGet in get.c), and the call then times out on an
-# intact archive. So only a synchronous call decides that a file is unreadable, and reports why.
-[ "$code" -le 1 ] || exec "$@" --no-archive-async
-[ ! -e "$spool/failures" ] || rm -f -- "$spool/failures"
+# intact archive. Its answer "not found" may come from a listing that is older than the segment, and would end the
+# recovery early. So only a synchronous call decides that a file is missing or unreadable.
+if [ "$code" -le 1 ] && [ -e "$spool/failures" ]; then rm -f -- "$spool/failures"; fi
+[ "$code" -eq 0 ] || exec "$@" --no-archive-async
 
 # PostgreSQL flushes each segment before it reads it (KeepFileRestoredFromArchive). This flushes the next one meanwhile.
 if [ -n "${WAL_IS_FLUSHED:-}" ]; then
     set -- "$spool"/archive/*/in/*[0-9A-F]
     sync -- "$1" >/dev/null 2>&1 &
 fi
-exit "$code"

@@ -12,9 +12,9 @@ free_memory() {
     group=$(sed -n 's/^0:://p' "$1/proc/self/cgroup")
     while :; do
         at=$1/sys/fs/cgroup$group
-        if limit=$(grep -sx '[0-9]*' "$at/memory.max"); then
+        grep -hsx '[0-9]*' "$at/memory.max" "$at/memory.high" | while read -r limit; do
             awk -v free="$limit" '/^(anon|shmem) / { free -= $2 } END { printf "%d\n", free / 1048576 }' "$at/memory.stat"
-        fi
+        done
         [ -n "$group" ] || break
         group=${group%/*}
     done

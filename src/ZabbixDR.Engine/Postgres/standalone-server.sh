@@ -47,11 +47,13 @@ for name in shared_preload_libraries session_preload_libraries local_preload_lib
     if value=$(setting "$name" "$in_use" "${elsewhere:-$data}"); then set -- -c "$name=$value" "$@"; fi
 done
 # A replay fills pg_wal up to these sizes within minutes. That WAL must also fit the volume of the pg_wal in use, to
-# which it may move. PostgreSQL demands space for two segments. Some WAL is kept for a standby that is rewound.
+# which it may move. PostgreSQL demands two segments for both sizes. Some WAL is kept for a standby that is rewound.
 WAL_SEGMENT_MB=$(LC_ALL=C "$bin/pg_controldata" -D "$data" | awk '/^Bytes per WAL segment/ { printf "%d", $NF / 1048576 }')
-size=$(free_space "$data/pg_wal/" ${elsewhere:+"$elsewhere/pg_wal/"} | share $((2 * ${WAL_SEGMENT_MB:-16})) 2048)
-set -- -c "max_wal_size=${size}MB" -c "shared_buffers=$(free_memory '' | share 32 4096)MB" "$@"
+least=$((2 * ${WAL_SEGMENT_MB:-16}))
+size=$(free_space "$data/pg_wal/" ${elsewhere:+"$elsewhere/pg_wal/"} | share "$least" 2048)
+set -- -c "min_wal_size=${least}MB" -c "max_wal_size=${size}MB" -c "shared_buffers=$(free_memory '' | share 32 4096)MB" "$@"
 if value=$(setting wal_keep_size "$file" "$data") && [ "$value" -gt 128 ]; then set -- -c wal_keep_size=128 "$@"; fi
+if value=$(setting wal_keep_segments "$file" "$data") && [ "$value" -gt 8 ]; then set -- -c wal_keep_segments=8 "$@"; fi
 case " $* " in *' fsync=off '*) WAL_IS_FLUSHED='' ;; *) WAL_IS_FLUSHED=yes ;; esac
 export WAL_SEGMENT_MB WAL_IS_FLUSHED
 # If the node runs out of memory all the same, the kernel must end this server, and not the one in use.

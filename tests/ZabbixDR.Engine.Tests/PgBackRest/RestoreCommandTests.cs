@@ -26,25 +26,35 @@ public sealed class RestoreCommandTests : IDisposable
     public void Only_a_file_that_is_not_there_ends_the_archive(int code, int expected) =>
         Assert.All([Segment, "00000002.history"], name => Assert.Equal(expected, Fetch(name, code, code)));
 
-    // 82 is pgBackRest's timeout, and 50 a lock that another process holds.
+    // 82 is pgBackRest's timeout, 50 a lock that another process holds, and 1 says that the archive lacks the file.
     [Theory]
     [InlineData(82, 0, 0)]
     [InlineData(50, 0, 0)]
     [InlineData(82, 1, 1)]
     [InlineData(82, 49, 126)]
     [InlineData(0, 49, 0)]
-    [InlineData(1, 49, 1)]
-    public void Only_a_failed_asynchronous_call_is_repeated_synchronously(int first, int second, int expected) =>
+    [InlineData(1, 0, 0)]
+    [InlineData(1, 49, 126)]
+    public void A_segment_that_was_not_prefetched_is_asked_for_synchronously(int first, int second, int expected) =>
         Assert.Equal(expected, Fetch(Segment, first, second));
+
+    [Fact]
+    public void The_prefetch_overrides_a_priority_in_the_configuration_file_with_its_own()
+    {
+        Fetch(Segment);
+
+        var levels = File.ReadAllText(In("priority")).Trim().Split(' ');
+        Assert.Equal([levels[0], levels[0]], levels);
+    }
 
     [Fact]
     public void The_prefetch_ends_after_three_failures_in_a_row()
     {
-        int[] codes = [82, 82, 0, 82, 82, 82, 82, 82];
+        int[] codes = [82, 82, 0, 82, 82, 1, 82, 82, 82, 82, 82];
 
         Assert.All(codes, code => Assert.Equal(0, Fetch(Segment, code)));
 
-        Assert.Equal(6, Calls.Count(call => call.Contains(" --archive-async ")));
+        Assert.Equal(9, Calls.Count(call => call.Contains(" --archive-async ")));
     }
 
     [Fact]
@@ -99,7 +109,7 @@ public sealed class RestoreCommandTests : IDisposable
         File.WriteAllText(In("fetch-wal.sh"), NodeScript.Read("fetch-wal.sh"));
         Install("df", $"echo Avail Size; echo {free} 100000");
         var answer = $"case $* in *--no-archive-async) exit {ofSync}; esac; exit {ofAsync}";
-        Install("pgbackrest", $"echo \"$*\" >>calls; {answer}");
+        Install("pgbackrest", $"echo \"$*\" >>calls; echo $(nice) $PGBACKREST_PRIORITY >priority; {answer}");
         var words = new RestoreCommands(new("zabbix", "postgres", null)).PrefetchWords(1, _data, _data, "/lock");
         var command = string.Join('%', RestoreCommands.AsRestoreCommand(words).Split("%%")
             .Select(part => part.Replace("%f", name).Replace("%p", "fetched")));

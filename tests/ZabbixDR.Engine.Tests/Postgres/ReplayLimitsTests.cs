@@ -40,11 +40,13 @@ public sealed class ReplayLimitsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("")]
-    [InlineData("/system.slice")]
-    public void The_limit_of_a_container_or_a_slice_counts_without_its_cache(string group)
+    [InlineData("", "memory.max")]
+    [InlineData("/system.slice", "memory.max")]
+    [InlineData("/system.slice", "memory.high")]
+    public void The_limit_of_a_container_or_a_slice_counts_without_its_cache(string group, string limit)
     {
-        Write($"sys/fs/cgroup{group}/memory.max", $"{4 * Gigabyte}");
+        Write($"sys/fs/cgroup{group}/memory.max", $"{8 * Gigabyte}");
+        Write($"sys/fs/cgroup{group}/{limit}", $"{4 * Gigabyte}");
         Write($"sys/fs/cgroup{group}/memory.stat", $"anon {Gigabyte}\nfile {2 * Gigabyte}\nshmem {Gigabyte}");
 
         Assert.Equal("256", Buffers());

@@ -286,8 +286,7 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
 
         // Without a target, it recovers to the end of the archive.
         var pause = request.Target.Kind == RecoveryTargetKind.Latest ? [] : StandaloneSettings.Pausing;
-        var beside = recovery.StopsFirst ? [] : StandaloneSettings.Beside;
-        var server = target.Standalone(deployment, set, data, [.. pause, .. beside])
+        var server = target.Standalone(deployment, set, data, pause)
             .EndingBefore(recovery.Path.Gap?.Hole).Above(recovery.Path.Timeline, recovery.Path.Use.HiddenTimeline);
         return server with { IsBackground = !recovery.StopsFirst, Leaves = recovery.Leaves };
     }

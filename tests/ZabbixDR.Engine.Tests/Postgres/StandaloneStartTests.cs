@@ -1,0 +1,37 @@
+using System.Diagnostics;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Tests.Nodes;
+
+namespace ZabbixDR.Engine.Tests.Postgres;
+
+/// <summary>Runs standalone-server.sh with this machine's PostgreSQL, which prints a setting and ends.</summary>
+[Trait("Category", "Slow")]
+public sealed class StandaloneStartTests
+{
+    // PostgreSQL reads the control file before it prints this setting, and checks the sizes of pg_wal against it.
+    private const string WithoutConfiguration =
+        """
+        set -eu; exec 2>&1; bin=$(ls -d /usr/lib/postgresql/*/bin/initdb | tail -n 1); bin=${bin%/*}
+        folder=$(mktemp -d); trap 'rm -r "$folder"' EXIT; cd "$folder"
+        LC_ALL=C "$bin/initdb" -N -A trust --wal-segsize=64 data >/dev/null
+        rm data/postgresql.conf
+        sh -c "$1" zabbixdr "$bin" "$folder/data" '' '' "$folder" -c "data_directory=$folder/data" -C wal_segment_size
+        """;
+
+    [ProgramFact("pg_ctlcluster", "postgresql")]
+    public void A_backup_with_large_segments_starts_without_a_configuration_file()
+    {
+        var script = StandaloneServer.Prelude + NodeScript.Read("standalone-server.sh");
+
+        // PostgreSQL refuses to run as root.
+        string[] user = Environment.IsPrivilegedProcess ? ["runuser", "-u", "nobody", "--"] : [];
+        var start = new ProcessStartInfo("env", [.. user, "sh", "-c", WithoutConfiguration, "sh", script])
+        {
+            RedirectStandardOutput = true,
+        };
+        using var shell = Process.Start(start)!;
+
+        Assert.Equal($"{64 << 20}", shell.StandardOutput.ReadToEnd().Trim());
+    }
+}
