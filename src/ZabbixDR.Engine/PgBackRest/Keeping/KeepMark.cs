@@ -58,8 +58,11 @@ public sealed record KeepMark(DateTimeOffset? Until, string? Reason)
     /// <summary>The last second in UTC of a date such as 2027-06-30; null for any other text.</summary>
     internal static DateTimeOffset? EndOfDay(string? date) => TimeOf($"{date}T23:59:59Z");
 
-    private static DateTimeOffset? TimeOf(string? text) => DateTimeOffset.TryParseExact(
-        text, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-        ? time
-        : null;
+    // .NET 11 also reads 24:00:00, which older runtimes and expiry.awk refuse. All must agree on which sets expire.
+    private static DateTimeOffset? TimeOf(string? text) =>
+        DateTimeOffset.TryParseExact(
+            text, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+        && time.ToString(TimeFormat, CultureInfo.InvariantCulture) == text
+            ? time
+            : null;
 }
