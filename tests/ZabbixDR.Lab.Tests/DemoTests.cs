@@ -11,9 +11,9 @@ public sealed class DemoTests(LabFixture fixture) : IAsyncLifetime
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public Task InitializeAsync() => Lab.EnsureResetAsync();
+    public async ValueTask InitializeAsync() => await Lab.EnsureResetAsync();
 
-    public Task DisposeAsync() => Lab.ResetAsync();
+    public async ValueTask DisposeAsync() => await Lab.ResetAsync();
 
     [Fact]
     public async Task The_demo_brings_its_table_back_and_leaves_only_findings_that_the_lab_causes()

@@ -19,9 +19,10 @@ public sealed class LoginShellTests(EngineLabFixture fixture) : IAsyncLifetime
         "root", "root", UnixFileMode.UserRead | UnixFileMode.UserWrite);
 
     // On some systems the user's .bashrc prints already.
-    public Task InitializeAsync() => fixture.ShellAsync(Host, $"cp -a {Home} /run/home.kept; rm {Home}/.bashrc");
+    public async ValueTask InitializeAsync() =>
+        await fixture.ShellAsync(Host, $"cp -a {Home} /run/home.kept; rm {Home}/.bashrc");
 
-    public Task DisposeAsync() => fixture.ShellAsync(
+    public async ValueTask DisposeAsync() => await fixture.ShellAsync(
         Host,
         $"usermod -s /bin/bash zabbixdr; rm -rf {Home} /etc/sudoers.d/00-tty /root/zdr-login; "
             + $"mv /run/home.kept {Home}");

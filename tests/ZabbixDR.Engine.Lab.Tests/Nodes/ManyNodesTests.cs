@@ -1,4 +1,3 @@
-using Xunit.Abstractions;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Topology;
 

@@ -19,9 +19,9 @@ public sealed class RepositoryFilesTests(EngineLabFixture fixture) : IAsyncLifet
 
     private RepositoryFiles Files => FilesWith(Configuration);
 
-    public Task InitializeAsync() => fixture.ShellAsync(Host, $"install -d -o postgres {Root}");
+    public async ValueTask InitializeAsync() => await fixture.ShellAsync(Host, $"install -d -o postgres {Root}");
 
-    public Task DisposeAsync() => fixture.ShellAsync(Host, $"rm -rf {Root}");
+    public async ValueTask DisposeAsync() => await fixture.ShellAsync(Host, $"rm -rf {Root}");
 
     [Theory]
     [InlineData("find . -name '*.info*' -delete")]

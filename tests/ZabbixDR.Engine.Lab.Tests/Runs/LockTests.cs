@@ -13,9 +13,9 @@ public sealed class LockTests(EngineLabFixture fixture) : IAsyncLifetime
     private const string First = "20260314T024512Z-aaaa";
     private readonly List<string> _files = [];
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _files.ForEach(File.Delete);
         foreach (var host in fixture.Lab.Hosts)

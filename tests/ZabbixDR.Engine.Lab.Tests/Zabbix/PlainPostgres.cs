@@ -33,7 +33,7 @@ public sealed class PlainPostgres(EngineLabFixture fixture) : IAsyncLifetime
 
     public string Programs => fixture.Lab.HostPaths.PostgresPrograms;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await fixture.ShellAsync(Host, Start, Folder, Programs, $"{Server.Port}");
         await QueryAsync("7.0", Script("sample.sql"));
@@ -45,10 +45,10 @@ public sealed class PlainPostgres(EngineLabFixture fixture) : IAsyncLifetime
     }
 
     // Each test leaves whole databases. On a disk that discards freed blocks, their removal can take minutes.
-    public Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         var stop = $"cd / && runuser -u postgres -- {Programs}/pg_ctl stop -s -t 300 -m immediate -D $0/data; rm -r $0";
-        return fixture.Lab.ExecCheckedAsync(Host, ["sh", "-ec", stop, Folder], TimeSpan.FromMinutes(10));
+        await fixture.Lab.ExecCheckedAsync(Host, ["sh", "-ec", stop, Folder], TimeSpan.FromMinutes(10));
     }
 
     /// <summary>Copies a version's template, or another database.</summary>

@@ -7,7 +7,7 @@ namespace ZabbixDR.Engine.Tests.Nodes;
 
 /// <summary>Observing commands share one channel, and behave as they do alone.</summary>
 [Trait("Category", "Slow")]
-public sealed class SharedShellTests : IAsyncLifetime, IAsyncDisposable
+public sealed class SharedShellTests : IAsyncLifetime
 {
     private readonly BreakingTransport _transport = new(breaks: 0);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("zabbixdr-shell-");
@@ -15,9 +15,7 @@ public sealed class SharedShellTests : IAsyncLifetime, IAsyncDisposable
 
     public SharedShellTests() => _node = LocalNode.Over(_transport);
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     public async ValueTask DisposeAsync()
     {

@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>A repository whose mount hangs, or that is gone.</summary>

@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>The repository on a hard NFS mount with root_squash. The PostgreSQL hosts are guests.</summary>

@@ -19,7 +19,7 @@ public sealed class RepositoryHostTests(LabFixture fixture) : IAsyncLifetime
 
     private string HostAddress => fixture.Lab.Plan.Host(Host).Address;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _kept = await NodeFileKept.OfAsync(fixture.Lab, Configuration, s_servers);
         // pgBackRest reads what ssh prints, so its login may print nothing. RHEL's package brings an example file.
@@ -51,7 +51,7 @@ public sealed class RepositoryHostTests(LabFixture fixture) : IAsyncLifetime
             $"{HostAddress}\n    roles: [etcd, repository]");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _kept.DisposeAsync();
         await Task.WhenAll(s_servers.Select(server => RunAsync(server, $"rm -rf {Keys}")));

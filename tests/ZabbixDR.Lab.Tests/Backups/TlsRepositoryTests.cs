@@ -10,13 +10,13 @@ public sealed class TlsRepositoryTests(LabFixture fixture) : IAsyncLifetime
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Lab.WaitHealthyAsync();
         _topology = await _repository.StartAsync();
     }
 
-    public Task DisposeAsync() => Lab.ResetAsync();
+    public async ValueTask DisposeAsync() => await Lab.ResetAsync();
 
     [Fact]
     public async Task Both_directions_are_tried_and_a_merge_breaks_neither()

@@ -17,13 +17,13 @@ public sealed class WalArchivingTests(LabFixture fixture) : IAsyncLifetime
 
     private string File => fixture.Lab.HostPaths.PatroniFile;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _configured = await PatroniAsync("show-config");
         await OnBothAsync($"cp -p {File} /root/before.yml");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await OnBothAsync($"mv /root/before.yml {File}; systemctl reload patroni");
         await EditAsync("--replace", _configured);

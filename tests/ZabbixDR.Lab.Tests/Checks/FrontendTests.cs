@@ -10,14 +10,14 @@ public sealed class FrontendTests(LabFixture fixture) : IAsyncLifetime
 {
     private string _topology = "";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         // A login writes a row, and that waits for the synchronous standby.
         await fixture.Lab.WaitHealthyAsync();
         _topology = await fixture.Lab.StartEdgeAsync();
     }
 
-    public Task DisposeAsync() => fixture.Lab.StopEdgeAsync();
+    public async ValueTask DisposeAsync() => await fixture.Lab.StopEdgeAsync();
 
     [Fact]
     public async Task The_status_shows_proxies_and_frontends_and_one_without_a_database_fails_though_it_shows_its_page()

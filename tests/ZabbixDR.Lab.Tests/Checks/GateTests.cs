@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>The shipped Readiness.Tests.ps1 on a build agent.</summary>

@@ -12,9 +12,9 @@ public sealed class PoolerTests(LabFixture fixture) : IAsyncLifetime
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public Task InitializeAsync() => Lab.WaitHealthyAsync();
+    public async ValueTask InitializeAsync() => await Lab.WaitHealthyAsync();
 
-    public Task DisposeAsync() => Lab.ResetAsync();
+    public async ValueTask DisposeAsync() => await Lab.ResetAsync();
 
     [Fact]
     public async Task The_files_of_the_pooler_on_a_standby_are_evaluated_as_PgBouncer_uses_them()

@@ -7,9 +7,9 @@ namespace ZabbixDR.Lab.Tests;
 public sealed class PatroniTests(LabFixture fixture) : IAsyncLifetime
 {
     // The direct route needs the REST port.
-    public Task InitializeAsync() => fixture.Lab.SetFirewallAsync(isOpen: true);
+    public async ValueTask InitializeAsync() => await fixture.Lab.SetFirewallAsync(isOpen: true);
 
-    public Task DisposeAsync() => fixture.Lab.SetFirewallAsync(isOpen: false);
+    public async ValueTask DisposeAsync() => await fixture.Lab.SetFirewallAsync(isOpen: false);
 
     [Theory]
     [InlineData("direct")]

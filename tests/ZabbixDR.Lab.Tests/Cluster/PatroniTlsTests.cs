@@ -19,9 +19,9 @@ public sealed class PatroniTlsTests(LabFixture fixture) : IAsyncLifetime
     private string File => fixture.Lab.HostPaths.PatroniFile;
 
     // The direct route needs the REST port.
-    public Task InitializeAsync() => fixture.Lab.SetFirewallAsync(isOpen: true);
+    public async ValueTask InitializeAsync() => await fixture.Lab.SetFirewallAsync(isOpen: true);
 
-    public Task DisposeAsync() => fixture.Lab.SetFirewallAsync(isOpen: false);
+    public async ValueTask DisposeAsync() => await fixture.Lab.SetFirewallAsync(isOpen: false);
 
     [Fact]
     public async Task What_TLS_and_the_password_need_is_named_where_it_is_missing_and_with_all_a_change_succeeds()

@@ -10,7 +10,7 @@ public sealed class StuckStandbyTests(LabFixture fixture) : IAsyncLifetime
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _folder);
         await Lab.WaitHealthyAsync();
@@ -18,7 +18,7 @@ public sealed class StuckStandbyTests(LabFixture fixture) : IAsyncLifetime
             "pg-siteA", "patronictl", "edit-config", "-q", "--force", "-s", "postgresql.use_pg_rewind=false");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _stateHome);
         Directory.Delete(_folder, recursive: true);

@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>
@@ -22,9 +20,9 @@ public sealed class RunbookByHandTests(LabFixture fixture, ITestOutputHelper out
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public Task InitializeAsync() => Lab.WaitHealthyAsync();
+    public async ValueTask InitializeAsync() => await Lab.WaitHealthyAsync();
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Directory.Delete(_folder, recursive: true);
         await Lab.ResetAsync();

@@ -14,16 +14,16 @@ public sealed class MonitoringTests(LabFixture fixture) : IAsyncLifetime
 
     private string Secrets => Path.Combine(fixture.Lab.OperatorFolder, "monitoring");
 
-    public Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Directory.CreateDirectory(Secrets);
-        return _host.StartAsync();
+        await _host.StartAsync();
     }
 
-    public Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Directory.Delete(Secrets, recursive: true);
-        return _host.RemoveAsync();
+        await _host.RemoveAsync();
     }
 
     [Fact]

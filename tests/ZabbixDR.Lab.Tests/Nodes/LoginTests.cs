@@ -14,10 +14,10 @@ public sealed class LoginTests(LabFixture fixture) : IAsyncLifetime
     private const string AuthorizedKeys = "/home/zabbixdr/.ssh/authorized_keys";
     private readonly string _folder = Directory.CreateTempSubdirectory("zdr-login-").FullName;
 
-    public Task InitializeAsync() =>
-        fixture.Lab.ExecCheckedAsync(Node, "cp", "-a", AuthorizedKeys, AuthorizedKeys + ".kept");
+    public async ValueTask InitializeAsync() =>
+        await fixture.Lab.ExecCheckedAsync(Node, "cp", "-a", AuthorizedKeys, AuthorizedKeys + ".kept");
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Directory.Delete(_folder, recursive: true);
         await fixture.Lab.ExecCheckedAsync(Node, "mv", AuthorizedKeys + ".kept", AuthorizedKeys);

@@ -11,7 +11,7 @@ public sealed class SudoPasswordTests(LabFixture fixture) : IAsyncLifetime
     private readonly string _topology = fixture.TopologyWith(
         "becomeMethod: sudo", $"becomeMethod: sudo\n  becomePassword: env:{Variable}");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Environment.SetEnvironmentVariable(Variable, _password);
         foreach (var node in Postgres)
@@ -22,7 +22,7 @@ public sealed class SudoPasswordTests(LabFixture fixture) : IAsyncLifetime
         }
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Environment.SetEnvironmentVariable(Variable, null);
         foreach (var node in Postgres)

@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>The runbooks of each version run as they are, in a real PowerShell, and leave a readable log.</summary>
@@ -18,12 +16,12 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
             .Append(Path.Combine(s_module, "manual", "examples", name))
             .DistinctBy(File.ReadAllText).Select(file => Path.GetRelativePath(Repository.Root, file)));
 
-    public Task InitializeAsync() => Lab.WaitHealthyAsync();
+    public async ValueTask InitializeAsync() => await Lab.WaitHealthyAsync();
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Directory.Delete(_folder, recursive: true);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     [PowerShellTheory, MemberData(nameof(Versions), "nightly.ps1")]

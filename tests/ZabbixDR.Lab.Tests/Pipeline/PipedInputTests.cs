@@ -10,7 +10,7 @@ namespace ZabbixDR.Lab.Tests;
 /// the real one; beneath the module a recorder notes and refuses every change.
 /// </summary>
 [Collection(LabTestGroup.Name)]
-public sealed class PipedInputTests : IAsyncLifetime, IDisposable
+public sealed class PipedInputTests : IAsyncLifetime
 {
     // What is piped, and what it names: nodes, or a member of etcd by its id.
     private const string Inputs =
@@ -71,9 +71,14 @@ public sealed class PipedInputTests : IAsyncLifetime, IDisposable
     }
 
     // The recorder reaches Patroni directly.
-    public Task InitializeAsync() => _lab.SetFirewallAsync(isOpen: true);
+    public async ValueTask InitializeAsync() => await _lab.SetFirewallAsync(isOpen: true);
 
-    public Task DisposeAsync() => _lab.SetFirewallAsync(isOpen: false);
+    public async ValueTask DisposeAsync()
+    {
+        await _lab.SetFirewallAsync(isOpen: false);
+        _session.Dispose();
+        Directory.Delete(_snapshots, recursive: true);
+    }
 
     [Fact]
     [Trait("Category", "Campaign")]
@@ -124,12 +129,6 @@ public sealed class PipedInputTests : IAsyncLifetime, IDisposable
 
         Assert.StartsWith("EtcdVotersHealthy,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Empty(_changes);
-    }
-
-    public void Dispose()
-    {
-        _session.Dispose();
-        Directory.Delete(_snapshots, recursive: true);
     }
 
     /// <summary>Runs a command on piped objects, and gives what it was allowed to do.</summary>

@@ -12,12 +12,12 @@ public sealed class ReleasedScriptTests(LabFixture fixture) : IAsyncLifetime
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public Task InitializeAsync() => Lab.WaitHealthyAsync();
+    public async ValueTask InitializeAsync() => await Lab.WaitHealthyAsync();
 
-    public Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Directory.Delete(_state, recursive: true);
-        return Lab.ResetAsync();
+        await Lab.ResetAsync();
     }
 
     [PowerShellFact]

@@ -4,9 +4,9 @@ namespace ZabbixDR.Lab.Tests;
 [Collection(LabTestGroup.Name)]
 public sealed class TwoDeploymentsTests(LabFixture fixture) : IAsyncLifetime
 {
-    public Task InitializeAsync() => fixture.Lab.ClearSshPenaltiesAsync();
+    public async ValueTask InitializeAsync() => await fixture.Lab.ClearSshPenaltiesAsync();
 
-    public Task DisposeAsync() => fixture.Lab.ClearSshPenaltiesAsync();
+    public async ValueTask DisposeAsync() => await fixture.Lab.ClearSshPenaltiesAsync();
 
     [Fact]
     public async Task Neither_sees_the_others_key_nodes_or_password()

@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>Failures after which only the module's advice is typed. An outside writer decides what is true.</summary>
@@ -11,9 +9,9 @@ public sealed class ChaosTests(LabFixture fixture, ITestOutputHelper output) : I
     private readonly List<string> _said = [];
 
     // A plan expects the primary at site A, and no setting of another test.
-    public Task InitializeAsync() => fixture.Lab.EnsureResetAsync();
+    public async ValueTask InitializeAsync() => await fixture.Lab.EnsureResetAsync();
 
-    public Task DisposeAsync() => fixture.Lab.ResetAsync();
+    public async ValueTask DisposeAsync() => await fixture.Lab.ResetAsync();
 
     [PowerShellFact]
     public async Task The_predictions_of_a_seed_come_true_and_its_advice_leads_home()

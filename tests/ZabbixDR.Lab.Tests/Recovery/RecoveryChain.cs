@@ -6,7 +6,7 @@ namespace ZabbixDR.Lab.Tests;
 /// A deployment is adopted and goes through each disaster, with no reset and no step by hand between them. A writer
 /// keeps its record outside of the cluster.
 /// </summary>
-public abstract partial class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDisposable
+public abstract partial class RecoveryChain(LabFixture fixture) : IAsyncLifetime
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
     private readonly string _folder = Directory.CreateTempSubdirectory("zabbixdr-chain-").FullName;
@@ -28,23 +28,19 @@ public abstract partial class RecoveryChain(LabFixture fixture) : IAsyncLifetime
         + $"-IdentityFile {Lab.OperatorFolder}/id_ed25519 -KnownHostsFile {Lab.OperatorFolder}/known_hosts "
         + $"-SecretDirectory {_folder}";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _folder);
         await Lab.WaitHealthyAsync();
         Rows = await ConfirmedRows.BeginAsync(Lab, TimeSpan.FromSeconds(0.5));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await (Rows?.DisposeAsync() ?? default);
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _stateHome);
         Directory.Delete(_folder, recursive: true);
         await Lab.ResetAsync();
-    }
-
-    public void Dispose()
-    {
         _session.Dispose();
         GC.SuppressFinalize(this);
     }

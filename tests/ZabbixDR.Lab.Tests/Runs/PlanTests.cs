@@ -18,7 +18,7 @@ public sealed class PlanTests : IAsyncLifetime
 
     private string Plan => Path.Combine(_folder, "plan.yaml");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _folder);
         await EtcdctlAsync("put", "/zabbixdr-plan", "before");
@@ -27,7 +27,7 @@ public sealed class PlanTests : IAsyncLifetime
         await EtcdctlAsync("put", "/zabbixdr-plan", "after");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _stateHome);
         Directory.Delete(_folder, recursive: true);

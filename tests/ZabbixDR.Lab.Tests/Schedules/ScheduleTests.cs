@@ -17,9 +17,9 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public Task InitializeAsync() => Lab.WaitHealthyAsync();
+    public async ValueTask InitializeAsync() => await Lab.WaitHealthyAsync();
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Run("Uninstall-DrSchedule pg-site*");
         Assert.Equal(["", ""], await Task.WhenAll(s_servers.Select(LeftAsync)));

@@ -9,7 +9,7 @@ namespace ZabbixDR.Lab.Tests;
 /// </summary>
 [Collection(LabTestGroup.Name)]
 [Trait("Category", "Campaign")]
-public sealed class CanaryExtendedTests(LabFixture fixture) : IAsyncLifetime, IDisposable
+public sealed class CanaryExtendedTests(LabFixture fixture) : IAsyncLifetime
 {
     private const string Host = "zbx-siteB";
     private const string PgBackRest = "/etc/pgbackrest/pgbackrest.conf";
@@ -74,15 +74,14 @@ public sealed class CanaryExtendedTests(LabFixture fixture) : IAsyncLifetime, ID
 
     private string Patroni => fixture.Lab.HostPaths.PatroniFile;
 
-    public async Task InitializeAsync() => _canaries = await Canaries.OfAsync(fixture.Lab);
+    public async ValueTask InitializeAsync() => _canaries = await Canaries.OfAsync(fixture.Lab);
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await fixture.Lab.StopS3Async();
         await fixture.Lab.WaitHealthyAsync(TimeSpan.FromMinutes(3));
+        _files.Dispose();
     }
-
-    public void Dispose() => _files.Dispose();
 
     [Fact]
     public async Task No_secret_is_seen_during_the_demo()

@@ -8,7 +8,7 @@ namespace ZabbixDR.Lab.Tests;
 /// of this machine, in any stream of the session, in journals and logs, or in files that were written meanwhile.
 /// </summary>
 [Collection(LabTestGroup.Name)]
-public sealed class CanaryTests(LabFixture fixture) : IAsyncLifetime, IDisposable
+public sealed class CanaryTests(LabFixture fixture) : IAsyncLifetime
 {
     private const string Node = "zbx-siteB";
 
@@ -34,11 +34,13 @@ public sealed class CanaryTests(LabFixture fixture) : IAsyncLifetime, IDisposabl
     private readonly CanaryFiles _files = new(fixture);
     private Canaries _canaries = null!;
 
-    public async Task InitializeAsync() => _canaries = await Canaries.OfAsync(fixture.Lab);
+    public async ValueTask InitializeAsync() => _canaries = await Canaries.OfAsync(fixture.Lab);
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => _files.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        _files.Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     [Fact]
     public async Task No_secret_is_seen_where_it_does_not_belong()

@@ -19,9 +19,9 @@ public sealed class PlantedLinksTests(LabFixture fixture) : IAsyncLifetime
         "/var/lib/zabbixdr/server-*", "/etc/pgbackrest", "/etc/patroni",
     ];
 
-    public Task InitializeAsync() => Lab.WaitHealthyAsync();
+    public async ValueTask InitializeAsync() => await Lab.WaitHealthyAsync();
 
-    public Task DisposeAsync() => Lab.WaitHealthyAsync();
+    public async ValueTask DisposeAsync() => await Lab.WaitHealthyAsync();
 
     [Fact]
     [Trait("Category", "Campaign")]

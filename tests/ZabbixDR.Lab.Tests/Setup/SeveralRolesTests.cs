@@ -14,7 +14,7 @@ public sealed class SeveralRolesTests(LabFixture fixture) : IAsyncLifetime
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Lab.WaitHealthyAsync();
         foreach (var (host, member) in s_added)
@@ -23,7 +23,7 @@ public sealed class SeveralRolesTests(LabFixture fixture) : IAsyncLifetime
         }
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Directory.Delete(_folder, recursive: true);
         foreach (var (host, _) in s_added)

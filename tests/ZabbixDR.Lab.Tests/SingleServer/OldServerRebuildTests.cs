@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Xunit.Abstractions;
 using ZabbixDR.Engine.Tests.Evidence;
 
 namespace ZabbixDR.Lab.Tests;
@@ -36,7 +35,7 @@ public sealed class OldServerRebuildTests(LabFixture fixture, ITestOutputHelper 
 
     private string Host => Lab.Plan.FirstServer.Name;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var layout = new ServerLayout(Lab.Plan.Generation) { IsModuleOnHost = true };
         await layout.BuildAsync(Lab, ModuleSession.Manifest, default);
@@ -44,7 +43,7 @@ public sealed class OldServerRebuildTests(LabFixture fixture, ITestOutputHelper 
         await OpenShellAsync();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await (_shell?.DisposeAsync() ?? default);
         await Lab.ResetAsync();

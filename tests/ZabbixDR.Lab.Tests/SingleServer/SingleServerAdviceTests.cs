@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>States in which a plain Restore-PgPointInTime -Latest is refused. Each Next runs as printed.</summary>

@@ -13,7 +13,7 @@ public sealed class SingleServerBootTests(LabFixture fixture) : IAsyncLifetime
 
     private string Host => Lab.Plan.FirstServer.Name;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var layout = new ServerLayout(Lab.Plan.Generation) { IsModuleOnHost = true };
         await layout.BuildAsync(Lab, ModuleSession.Manifest, default);
@@ -23,7 +23,7 @@ public sealed class SingleServerBootTests(LabFixture fixture) : IAsyncLifetime
         await TypeAsync("Initialize-DrDeployment /mnt/backup/pgbackrest -RepositorySite external");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await (_shell?.DisposeAsync() ?? default);
         await Lab.ResetAsync();

@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>Seeds and cells on a single server, after which only the module's advice is typed.</summary>
@@ -7,9 +5,9 @@ namespace ZabbixDR.Lab.Tests;
 [Trait(TestRun.GenerationTrait, "single")]
 public sealed class SingleServerChaosTests(LabFixture fixture, ITestOutputHelper output) : IAsyncLifetime
 {
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => fixture.Lab.ResetAsync();
+    public async ValueTask DisposeAsync() => await fixture.Lab.ResetAsync();
 
     [PowerShellFact]
     public Task The_advice_of_a_seed_leads_to_service() => RunAsync(63, "Restore-PgPointInTime");

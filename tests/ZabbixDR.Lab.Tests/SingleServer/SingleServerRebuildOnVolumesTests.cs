@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>The host is lost, and its volumes may not be. A tar file on the share stands for a volume.</summary>

@@ -19,9 +19,9 @@ public sealed class EtcdCopyTests : IAsyncLifetime
         _topology = WithCopies();
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Directory.Delete(_folder, recursive: true);
         foreach (var place in s_places)

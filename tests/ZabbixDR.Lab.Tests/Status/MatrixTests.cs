@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>Readiness names a latent fault. The scenario names an active one, and leads back to health.</summary>
@@ -8,10 +6,10 @@ public sealed class MatrixTests(LabFixture fixture, ITestOutputHelper output) : 
 {
     private const int SampleSize = 3;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     // A cell may move the primary and the active Zabbix server.
-    public Task DisposeAsync() => fixture.Lab.ResetAsync();
+    public async ValueTask DisposeAsync() => await fixture.Lab.ResetAsync();
 
     // The same cells on whichever lab takes the test.
     [PowerShellFact]

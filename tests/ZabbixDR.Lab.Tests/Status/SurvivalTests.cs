@@ -21,9 +21,9 @@ public sealed class SurvivalTests(LabFixture fixture) : IAsyncLifetime
     private static readonly TimeSpan s_stop = TimeSpan.FromSeconds(30);
     private OperatorShell? _shell;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (_shell is not null) await _shell.DisposeAsync();
     }

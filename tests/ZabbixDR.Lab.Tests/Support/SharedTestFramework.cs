@@ -1,6 +1,8 @@
 using System.Reflection;
-using Xunit.Abstractions;
 using Xunit.Sdk;
+using Xunit.v3;
+
+[assembly: TestFramework(typeof(ZabbixDR.Lab.Tests.SharedTestFramework))]
 
 namespace ZabbixDR.Lab.Tests;
 
@@ -8,13 +10,13 @@ namespace ZabbixDR.Lab.Tests;
 /// Lets processes with a lab each share a project's tests: whoever comes to a class first takes it, and the others
 /// pass it by. Without <c>ZABBIXDR_LAB_TAKEN</c>, the folder of marks, every test is run as ever.
 /// </summary>
-public sealed class SharedTestFramework(IMessageSink diagnostics) : XunitTestFramework(diagnostics)
+public sealed class SharedTestFramework : XunitTestFramework
 {
     private static readonly string? s_taken =
         Environment.GetEnvironmentVariable("ZABBIXDR_LAB_TAKEN") is { Length: > 0 } folder ? folder : null;
 
-    protected override ITestFrameworkExecutor CreateExecutor(AssemblyName assemblyName) =>
-        new Executor(assemblyName, SourceInformationProvider, DiagnosticMessageSink);
+    protected override ITestFrameworkExecutor CreateExecutor(Assembly assembly) =>
+        new Executor(new XunitTestAssembly(assembly, configFilePath: null));
 
     private static bool TryTake(string testClass)
     {
@@ -34,64 +36,51 @@ public sealed class SharedTestFramework(IMessageSink diagnostics) : XunitTestFra
         }
     }
 
-    private sealed class Executor(AssemblyName assembly, ISourceInformationProvider source, IMessageSink diagnostics)
-        : XunitTestFrameworkExecutor(assembly, source, diagnostics)
+    private sealed class Executor(IXunitTestAssembly assembly) : XunitTestFrameworkExecutor(assembly)
     {
-        protected override async void RunTestCases(
-            IEnumerable<IXunitTestCase> testCases,
+        public override async ValueTask RunTestCases(
+            IReadOnlyCollection<IXunitTestCase> testCases,
             IMessageSink executionMessageSink,
-            ITestFrameworkExecutionOptions executionOptions)
-        {
-            using var runner = new AssemblyRunner(
-                TestAssembly, testCases, DiagnosticMessageSink, executionMessageSink, executionOptions);
-            await runner.RunAsync();
-        }
+            ITestFrameworkExecutionOptions executionOptions,
+            CancellationToken cancellationToken) =>
+            await new AssemblyRunner()
+                .Run(TestAssembly, testCases, executionMessageSink, executionOptions, cancellationToken);
     }
 
-    private sealed class AssemblyRunner(
-        ITestAssembly assembly,
-        IEnumerable<IXunitTestCase> cases,
-        IMessageSink diagnostics,
-        IMessageSink execution,
-        ITestFrameworkExecutionOptions options)
-        : XunitTestAssemblyRunner(assembly, cases, diagnostics, execution, options)
+    private sealed class AssemblyRunner : XunitTestAssemblyRunner
     {
-        protected override Task<RunSummary> RunTestCollectionAsync(
-            IMessageBus messageBus,
-            ITestCollection testCollection,
-            IEnumerable<IXunitTestCase> testCases,
-            CancellationTokenSource cancellationTokenSource) =>
-            new CollectionRunner(
+        protected override ValueTask<RunSummary> RunTestCollection(
+            XunitTestAssemblyRunnerContext ctxt,
+            IXunitTestCollection testCollection,
+            IReadOnlyCollection<IXunitTestCase> testCases) =>
+            new CollectionRunner().Run(
                 testCollection,
-                LargestFirst(testCases),
-                DiagnosticMessageSink,
-                ResettingMessageBus.Around(messageBus),
-                TestCaseOrderer,
-                new ExceptionAggregator(Aggregator),
-                cancellationTokenSource).RunAsync();
-
-        // So that no lab has a large one left when the other has nothing to do any more. Before them,
-        // those that not every lab can take.
-        private static IEnumerable<IXunitTestCase> LargestFirst(IEnumerable<IXunitTestCase> cases) =>
-            cases.GroupBy(one => one.TestMethod.TestClass.Class.Name)
-                .OrderByDescending(group => group.First().Traits.ContainsKey(TestRun.GenerationTrait))
-                .ThenByDescending(group => group.Count()).SelectMany(group => group);
+                testCases,
+                ctxt.ExplicitOption,
+                ResettingMessageBus.Around(ctxt.MessageBus),
+                ctxt.Aggregator.Clone(),
+                ctxt.CancellationTokenSource,
+                ctxt.ParallelMode,
+                ctxt.Scheduler,
+                ctxt.AssemblyFixtureMappings);
     }
 
-    private sealed class CollectionRunner(
-        ITestCollection collection,
-        IEnumerable<IXunitTestCase> cases,
-        IMessageSink diagnostics,
-        IMessageBus messages,
-        ITestCaseOrderer orderer,
-        ExceptionAggregator errors,
-        CancellationTokenSource cancellation)
-        : XunitTestCollectionRunner(collection, cases, diagnostics, messages, orderer, errors, cancellation)
+    private sealed class CollectionRunner : XunitTestCollectionRunner
     {
-        protected override Task<RunSummary> RunTestClassAsync(
-            ITestClass testClass, IReflectionTypeInfo @class, IEnumerable<IXunitTestCase> testCases) =>
-            TryTake(@class.Name)
-                ? base.RunTestClassAsync(testClass, @class, testCases)
-                : Task.FromResult(new RunSummary());
+        // The largest come first, so that no lab has a large one left when the other has nothing to do any more.
+        // Before them come those that not every lab can take.
+        protected override List<(IXunitTestClass? Class, List<IXunitTestCase> TestCases)> OrderTestClasses(
+            XunitTestCollectionRunnerContext ctxt) =>
+        [
+            .. base.OrderTestClasses(ctxt)
+                .OrderByDescending(one => one.TestCases[0].Traits.ContainsKey(TestRun.GenerationTrait))
+                .ThenByDescending(one => one.TestCases.Count),
+        ];
+
+        protected override ValueTask<RunSummary> RunTestClass(
+            XunitTestCollectionRunnerContext ctxt,
+            IXunitTestClass? testClass,
+            IReadOnlyCollection<IXunitTestCase> testCases) =>
+            TryTake(testClass!.TestClassName) ? base.RunTestClass(ctxt, testClass, testCases) : new(new RunSummary());
     }
 }

@@ -35,7 +35,7 @@ public sealed partial class AppliesToTests
     public void What_only_a_cluster_has_is_in_a_section_or_a_line_that_says_so()
     {
         var unmarked =
-            from page in Pages.Select<object[], string>(row => (string)row[0]).Append("../README.md")
+            from page in Pages.Select(row => row.Data).Append("../README.md")
             let text = Sample().Replace(File.ReadAllText(Path.Combine(s_docs, page)), "")
             where Path.GetFileName(page) != "upgrading.md" && !IsForClusterOnly(text)
             from section in Heading().Split(text)

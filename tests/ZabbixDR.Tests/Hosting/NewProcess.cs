@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Management.Automation;
 using System.Management.Automation.Runspaces;
+using Xunit.Runner.InProc.SystemConsole;
 
 namespace ZabbixDR.Tests.Hosting;
 
@@ -10,11 +11,13 @@ namespace ZabbixDR.Tests.Hosting;
 /// </summary>
 internal static class NewProcess
 {
+    private const string Verb = "run-script";
+
     /// <summary>Runs a script with the given <c>$env:PSModulePath</c>, and returns the lines of its output.</summary>
     public static string[] Run(string modulePath, string script, params string[] arguments)
     {
         var program = typeof(NewProcess).Assembly.Location;
-        var start = new ProcessStartInfo("dotnet", [program, script, .. arguments])
+        var start = new ProcessStartInfo("dotnet", [program, Verb, script, .. arguments])
         {
             RedirectStandardOutput = true,
             Environment = { ["PSModulePath"] = modulePath },
@@ -27,8 +30,11 @@ internal static class NewProcess
             : throw new InvalidOperationException(output);
     }
 
-    /// <summary>The other side of <see cref="Run"/>.</summary>
-    public static int Main(string[] arguments)
+    /// <summary>The other side of <see cref="Run"/>. Without its verb, the program runs the tests.</summary>
+    public static async Task<int> Main(string[] arguments) =>
+        arguments is [Verb, .. var rest] ? RunScript(rest) : await ConsoleRunner.Run(arguments);
+
+    private static int RunScript(string[] arguments)
     {
         using var runspace = RunspaceFactory.CreateRunspace(InitialSessionState.CreateDefault2());
         runspace.Open();

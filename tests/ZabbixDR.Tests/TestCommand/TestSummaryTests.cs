@@ -1,4 +1,5 @@
 using ZabbixDR.Lab;
+using TestResult = ZabbixDR.Lab.TestResult;
 
 namespace ZabbixDR.Tests.TestCommand;
 

@@ -18,13 +18,13 @@ public sealed class NodeFilesTests(EngineLabFixture fixture) : IAsyncLifetime
     private IChangingNode Node => fixture.Changing(Host);
 
     // A disk that can be filled.
-    public Task InitializeAsync() =>
-        fixture.ShellAsync(
+    public async ValueTask InitializeAsync() =>
+        await fixture.ShellAsync(
             Host,
             $"mkdir -p {Folder}/full; mount -t tmpfs -o size={SmallDisk},mode=755 tmpfs {Folder}/full; "
                 + $"echo old >{Folder}/full/file");
 
-    public Task DisposeAsync() => fixture.ShellAsync(Host, $"umount {Folder}/full; rm -rf {Folder}");
+    public async ValueTask DisposeAsync() => await fixture.ShellAsync(Host, $"umount {Folder}/full; rm -rf {Folder}");
 
     [Fact]
     public async Task Files_with_odd_names_are_listed_inspected_read_and_summed()

@@ -15,7 +15,7 @@ public sealed class OnTheNodeTests(EngineLabFixture fixture) : IAsyncLifetime
 
     private string Shared => Path.Combine(Path.GetDirectoryName(fixture.Lab.SharedRepositoryFolder)!, _name);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var runtime = Path.GetDirectoryName(typeof(object).Assembly.Location)!;
         var dotnet = Path.GetFullPath(Path.Combine(runtime, "../../.."));
@@ -28,10 +28,10 @@ public sealed class OnTheNodeTests(EngineLabFixture fixture) : IAsyncLifetime
             .RunCheckedAsync();
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Directory.Delete(Shared, recursive: true);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     [Fact]
@@ -50,6 +50,7 @@ public sealed class OnTheNodeTests(EngineLabFixture fixture) : IAsyncLifetime
             "cd /; exec runuser -u zabbixdr -- env HOME=/home/zabbixdr \"$@\"",
             $"{Mount}/{_name}/dotnet",
             $"{Mount}/{_name}/program/ZabbixDR.Engine.Lab.Tests.dll",
+            "errand",
             $"{Mount}/{_name}/zabbixdr.yaml",
             leader,
             Folder));

@@ -13,9 +13,9 @@ public sealed class NodeUnitsTests(EngineLabFixture fixture) : IAsyncLifetime
 
     private IChangingNode Node => fixture.Changing(Host);
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (fixture.Lab.IsRunning(Host))
         {

@@ -17,7 +17,7 @@ public sealed class TaskTimersTests : IAsyncLifetime
 
     private string Readiness => $"zabbixdr-{_name}-readiness";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await File.WriteAllTextAsync(_file, $$"""
             version: 1
@@ -34,7 +34,7 @@ public sealed class TaskTimersTests : IAsyncLifetime
         await File.WriteAllTextAsync(ModuleRun.OfThisSession(_deployment.Topology).Module, "");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await (await ReadAsync()).ToRemove(_ => true).RunAsync(ChangePermit.AfterConsent("test"), default);
         await _deployment.DisposeAsync();

@@ -24,7 +24,7 @@ public sealed class ConfigurationRestoreTests : IAsyncLifetime
 
     private TwoSiteLab Lab => _fixture.Lab;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _folder);
         _archive = Assert.Single(
@@ -32,7 +32,7 @@ public sealed class ConfigurationRestoreTests : IAsyncLifetime
         await Lab.WaitHealthyAsync();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Run("param($a) Restore-DrConfiguration -ArchivePath $a -Confirm:$false", _archive);
         foreach (var host in Lab.Hosts)

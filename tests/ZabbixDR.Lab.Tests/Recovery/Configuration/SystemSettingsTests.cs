@@ -8,9 +8,9 @@ public sealed class SystemSettingsTests(LabFixture fixture) : IAsyncLifetime
     private const string Files = "/etc/sysctl.d/90-test.conf /etc/tmpfiles.d/test.conf";
     private readonly string _folder = Directory.CreateTempSubdirectory("zabbixdr-settings-").FullName;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Directory.Delete(_folder, recursive: true);
         await ShellAsync($"rm -rf {Files} /run/settings-test /etc/sysctl.d/.zabbixdr-* /etc/tmpfiles.d/.zabbixdr-*");

@@ -20,14 +20,14 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
 
     private string Beside => Path.GetDirectoryName(Lab.HostPaths.PostgresData)!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Lab.WaitHealthyAsync();
         _leader = await Lab.LeaderAsync();
         _standby = Lab.Hosts.Single(host => host.Has("postgres") && host.Name != _leader).Name;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Lab.QueryAsync(
             _leader,

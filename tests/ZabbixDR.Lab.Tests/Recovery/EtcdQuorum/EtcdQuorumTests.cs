@@ -19,14 +19,14 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
 
     private string Data => Lab.HostPaths.EtcdData;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _folder);
         _mark = Guid.NewGuid().ToString("N");
         await Lab.ExecCheckedAsync("etcd-1", "etcdctl", "put", "/zabbixdr-test", _mark);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _stateHome);
         Directory.Delete(_folder, recursive: true);

@@ -26,7 +26,7 @@ public sealed class EtcdFreshTests : IAsyncLifetime
 
     // Failsafe mode is not in the lab's bootstrap configuration: it is there afterwards only where the configuration
     // was carried over. And the primary writes on without etcd.
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _folder);
         _leader = await Lab.LeaderAsync();
@@ -41,7 +41,7 @@ public sealed class EtcdFreshTests : IAsyncLifetime
         Assert.Contains("failsafe_mode", _configuration, StringComparison.Ordinal);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _stateHome);
         Directory.Delete(_folder, recursive: true);

@@ -23,7 +23,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
 
     private string Data => Lab.HostPaths.EtcdData;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _folder);
         _mark = Guid.NewGuid().ToString("N");
@@ -33,7 +33,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
         await EtcdctlAsync("put", "/zabbixdr-test", "later");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _stateHome);
         Directory.Delete(_folder, recursive: true);

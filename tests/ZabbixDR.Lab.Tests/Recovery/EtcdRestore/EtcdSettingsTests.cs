@@ -39,7 +39,7 @@ public sealed class EtcdSettingsTests(LabFixture fixture) : IAsyncLifetime
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         foreach (var member in new[] { "etcd-1", "etcd-2" })
         {
@@ -51,7 +51,7 @@ public sealed class EtcdSettingsTests(LabFixture fixture) : IAsyncLifetime
         await EtcdctlAsync("put", Mark, "first");
     }
 
-    public Task DisposeAsync() => Lab.ResetAsync();
+    public async ValueTask DisposeAsync() => await Lab.ResetAsync();
 
     [Fact]
     public async Task A_snapshot_is_restored_and_undone_and_a_fresh_cluster_is_made()

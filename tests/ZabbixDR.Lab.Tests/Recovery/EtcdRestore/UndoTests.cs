@@ -19,7 +19,7 @@ public sealed class UndoTests : IAsyncLifetime
 
     private string Data => Lab.HostPaths.EtcdData;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _folder);
         await EtcdctlAsync("put", Key, "old");
@@ -30,7 +30,7 @@ public sealed class UndoTests : IAsyncLifetime
         _started = await StartedAsync();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _stateHome);
         Directory.Delete(_folder, recursive: true);

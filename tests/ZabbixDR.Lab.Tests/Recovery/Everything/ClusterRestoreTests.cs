@@ -13,13 +13,13 @@ public sealed class ClusterRestoreTests(LabFixture fixture) : IAsyncLifetime
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _folder);
         await Lab.WaitHealthyAsync();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _stateHome);
         Directory.Delete(_folder, recursive: true);

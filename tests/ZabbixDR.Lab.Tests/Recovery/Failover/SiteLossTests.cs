@@ -27,7 +27,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _folder);
         await Lab.WaitHealthyAsync();
@@ -40,7 +40,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
     }
 
     // The lost site, the quorum and the timelines are put back together.
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _stateHome);
         Directory.Delete(_folder, recursive: true);

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Management.Automation;
-using Xunit.Abstractions;
 
 namespace ZabbixDR.Lab.Tests;
 

@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>A point-in-time recovery on a file system with reflinks.</summary>

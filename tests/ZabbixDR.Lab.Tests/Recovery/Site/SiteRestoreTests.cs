@@ -19,7 +19,7 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _folder);
         await Lab.WaitHealthyAsync();
@@ -29,7 +29,7 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
             """);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _stateHome);
         Directory.Delete(_folder, recursive: true);

@@ -12,14 +12,15 @@ public sealed class TableKindsTests(LabFixture fixture) : IAsyncLifetime
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Lab.WaitHealthyAsync();
         _leader = await Lab.LeaderAsync();
         await DisposeAsync();
     }
 
-    public Task DisposeAsync() => QueryAsync($"DROP TABLE IF EXISTS kinds; DROP TABLE IF EXISTS {Quote(Name)}");
+    public async ValueTask DisposeAsync() =>
+        await QueryAsync($"DROP TABLE IF EXISTS kinds; DROP TABLE IF EXISTS {Quote(Name)}");
 
     [Theory]
     [InlineData("CREATE UNLOGGED TABLE kinds (n int)", "kinds -NewName before", "TableUnfit")]

@@ -46,7 +46,7 @@ public sealed class TableRestoreTests(LabFixture fixture) : IAsyncLifetime
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Lab.WaitHealthyAsync();
         _leader = await Lab.LeaderAsync();
@@ -56,7 +56,7 @@ public sealed class TableRestoreTests(LabFixture fixture) : IAsyncLifetime
         await QueryAsync(Tables);
     }
 
-    public Task DisposeAsync() => QueryAsync(Cleanup);
+    public async ValueTask DisposeAsync() => await QueryAsync(Cleanup);
 
     [Fact]
     public async Task A_dropped_table_comes_back_with_rows_owner_grants_and_keys_while_others_write()

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Xunit.Abstractions;
 
 namespace ZabbixDR.Lab.Tests;
 
@@ -17,7 +16,7 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Lab.WaitHealthyAsync();
         _leader = await Lab.LeaderAsync();
@@ -25,7 +24,7 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
         _after = await QueryAsync("SELECT to_jsonb(clock_timestamp())->>0");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await QueryAsync(Cleanup);
         await _api.StopAsync();

@@ -13,7 +13,7 @@ public sealed class ExactRestoreTests(LabFixture fixture) : IAsyncLifetime
     private string _leader = "";
     private string[] _before = [];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await fixture.Lab.WaitHealthyAsync();
         await _frontend.StartAsync();
@@ -25,7 +25,7 @@ public sealed class ExactRestoreTests(LabFixture fixture) : IAsyncLifetime
         fixture.Session.Run("Invoke-PgBackRestBackup Incr -Confirm:$false").Require();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _mail.QueryAsync("DROP TABLE IF EXISTS history_json");
         await _mail.DeleteAsync();

@@ -38,7 +38,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
 
     private string Schema => Lab.Plan.Generation.ZabbixSchema;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Lab.WaitHealthyAsync();
         await _frontend.StartAsync();
@@ -47,7 +47,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
         fixture.Session.Run("Invoke-PgBackRestBackup Incr -Confirm:$false").Require();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await SignalAsync("CONT", Syncer);
         await SignalAsync("CONT", Discovery);

@@ -33,7 +33,7 @@ public abstract class PointInTimeGround : IAsyncLifetime
     /// <summary>Where this operator's journals are.</summary>
     protected string StateFolder { get; private set; } = "";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         AnotherOperator();
         await Lab.WaitHealthyAsync();
@@ -47,8 +47,9 @@ public abstract class PointInTimeGround : IAsyncLifetime
             Leader, "zabbix", $"DROP TABLE IF EXISTS {Table}; CREATE TABLE {Table} (n bigint, at timestamptz)");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
+        GC.SuppressFinalize(this);
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _stateHome);
         _folders.ForEach(folder => Directory.Delete(folder, recursive: true));
         foreach (var host in Lab.Hosts)

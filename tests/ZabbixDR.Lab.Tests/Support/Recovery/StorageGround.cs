@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Xunit.Abstractions;
 
 namespace ZabbixDR.Lab.Tests;
 
@@ -20,14 +19,15 @@ public abstract class StorageGround(LabFixture fixture, ITestOutputHelper output
 
     private protected TwoSiteLab Lab => fixture.Lab;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Lab.WaitHealthyAsync();
         if (await Lab.LeaderAsync() != "pg-siteA") await Lab.ResetAsync();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
+        GC.SuppressFinalize(this);
         if (_shell is not null) await _shell.DisposeAsync();
         await Lab.ResetAsync();
     }

@@ -23,7 +23,7 @@ public sealed class WatcherRights(LabFixture fixture) : IAsyncLifetime
         _rule ??= Assert.Single(fixture.Session.Run("param($t) New-DrSudoRule -Profile Observe -Topology $t", Topology)
             .Require().As<DrSudoRule>());
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         foreach (var node in Rule.Nodes)
         {
@@ -49,7 +49,7 @@ public sealed class WatcherRights(LabFixture fixture) : IAsyncLifetime
         }
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await EditHbaAsync($"/local all {User} peer/d");
         foreach (var node in Rule.Nodes)

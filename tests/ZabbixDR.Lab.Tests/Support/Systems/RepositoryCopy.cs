@@ -24,7 +24,7 @@ public sealed class RepositoryCopy(LabFixture fixture) : IAsyncLifetime
     /// <summary>The sets of the newest full set's chain that are not full.</summary>
     public PgBackRestBackup LastFull => Sets.Last(set => set.Type == PgBackRestBackupType.Full);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Leader = await fixture.Lab.LeaderAsync();
         Topology = fixture.TopologyWith(
@@ -96,5 +96,5 @@ public sealed class RepositoryCopy(LabFixture fixture) : IAsyncLifetime
             ],
             TimeSpan.FromMinutes(2))).Output;
 
-    public Task DisposeAsync() => fixture.Lab.ExecCheckedAsync(Leader, "rm", "-rf", Folder);
+    public async ValueTask DisposeAsync() => await fixture.Lab.ExecCheckedAsync(Leader, "rm", "-rf", Folder);
 }

@@ -17,13 +17,13 @@ public sealed class DroppedChunksTests(LabFixture fixture) : IAsyncLifetime
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Lab.WaitHealthyAsync();
         await _frontend.StartAsync();
     }
 
-    public Task DisposeAsync() => Lab.ResetAsync();
+    public async ValueTask DisposeAsync() => await Lab.ResetAsync();
 
     [Fact]
     public async Task A_storage_period_that_was_too_short_is_undone_with_the_chunks_that_the_housekeeper_dropped()

@@ -18,14 +18,14 @@ public sealed class SeededUndoTests(LabFixture fixture) : IAsyncLifetime
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Lab.WaitHealthyAsync();
         await _frontend.StartAsync();
         _leader = await Lab.LeaderAsync();
     }
 
-    public Task DisposeAsync() => Lab.ResetAsync();
+    public async ValueTask DisposeAsync() => await Lab.ResetAsync();
 
     [Theory]
     [Trait(TestMethod.MinutesTrait, "5")]

@@ -25,7 +25,7 @@ public sealed class TemporaryCopyTests(LabFixture fixture) : IAsyncLifetime
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Lab.WaitHealthyAsync();
         _leader = await Lab.LeaderAsync();
@@ -38,7 +38,7 @@ public sealed class TemporaryCopyTests(LabFixture fixture) : IAsyncLifetime
         await QueryAsync(Tables);
     }
 
-    public Task DisposeAsync() => Lab.ResetAsync();
+    public async ValueTask DisposeAsync() => await Lab.ResetAsync();
 
     [Fact]
     public async Task One_restore_without_history_serves_all_transactions_across_a_switchover()

@@ -14,7 +14,7 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Lab.WaitHealthyAsync();
         await _frontend.StartAsync();
@@ -22,7 +22,7 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         fixture.Session.Run("Invoke-PgBackRestBackup Incr -Confirm:$false").Require();
     }
 
-    public Task DisposeAsync() => _frontend.StopAsync();
+    public async ValueTask DisposeAsync() => await _frontend.StopAsync();
 
     [Fact]
     public async Task A_mass_update_is_undone_and_a_later_change_of_one_of_its_hosts_is_kept()
