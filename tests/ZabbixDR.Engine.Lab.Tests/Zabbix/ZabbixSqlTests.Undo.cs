@@ -93,6 +93,28 @@ public sealed partial class ZabbixSqlTests
         Assert.Equal(now, await change.DumpAsync());
     }
 
+    [Theory]
+    [InlineData("", "{301}>5||301")]
+    [InlineData("{304}=0", "{301}>5|{304}=0|301,304")]
+    public async Task An_overwritten_expression_takes_its_functions_with_it(string recovery, string expected)
+    {
+        const string Replace =
+            "DELETE FROM functions; INSERT INTO functions (functionid, itemid, triggerid, name, parameter) VALUES";
+        var change = await SampleChange.MakeAsync(
+            postgres, "7.0", $"{Replace} (302, 101, 201, 'min', '$'); UPDATE triggers SET expression = '{{302}}>1'");
+        await change.QueryAsync(
+            $"{Replace} (303, 102, 201, 'max', '$'), (304, 102, 201, 'last', '$'); "
+            + $"UPDATE triggers SET expression = '{{303}}>1', recovery_expression = '{recovery}'");
+
+        await change.UndoAsync(true);
+
+        Assert.Equal(expected, await change.QueryAsync(
+            """
+            SELECT expression, recovery_expression, string_agg(functionid::text, ',' ORDER BY functionid)
+            FROM triggers JOIN functions USING (triggerid) GROUP BY triggerid
+            """));
+    }
+
     // Zabbix replaces the functions of a trigger when an expression changes.
     [Theory]
     [InlineData("7.0", "UPDATE config SET severity_name_4 = 'Major'")]

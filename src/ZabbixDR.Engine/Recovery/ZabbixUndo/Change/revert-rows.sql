@@ -20,6 +20,19 @@ SELECT format(
 FROM tables JOIN primary_keys USING (relname)
     JOIN (SELECT relname, string_agg(DISTINCT quote_ident(name), ', ') AS names FROM fields GROUP BY relname) changed
         USING (relname) \gexec
+
+-- An expression that was changed again has functions of its own. If they stayed, Zabbix would delete the trigger
+-- together with an item that it no longer uses. So they go with the expression that is overwritten.
+SELECT format($$
+    WITH old AS (
+        DELETE FROM %s now USING %s owner
+        WHERE owner.triggerid = now.triggerid AND owner.triggerid IN (
+                SELECT (key->>'triggerid')::bigint FROM fields
+                WHERE relname = 'triggers' AND name IN ('expression', 'recovery_expression') AND is_conflict)
+            AND strpos(owner.expression || owner.recovery_expression, '{' || now.functionid || '}') = 0
+        RETURNING to_jsonb(now.*) AS content)
+    INSERT INTO restored SELECT 'functions', 3, content FROM old$$, functions.relation, triggers.relation)
+FROM tables functions, tables triggers WHERE functions.relname = 'functions' AND triggers.relname = 'triggers' \gexec
 ANALYZE restored;
 
 -- The server does not check foreign keys now. What Zabbix has recorded for a removed row goes with it. Configuration
