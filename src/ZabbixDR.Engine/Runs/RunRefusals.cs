@@ -110,7 +110,14 @@ internal static class RunRefusals
         begun.Node,
         $"Planning the undo of run {undone.Plan.Id}",
         $"it is past the point of no return ({begun.What}): later writes are only in the new data",
-        Finish(undone) + ((undone.Plan.Request as UndoableRequest)?.InsteadOfUndo(undone) ?? ByHand));
+        Finish(undone) + ((undone.Plan.Request as UndoableRequest)?.InsteadOfUndo(undone) is { } instead
+            ? Release(undone) + instead
+            : ByHand));
+
+    // An unfinished run holds the lock, so another recovery would be refused.
+    private static string Release(RunHistory run) => run.HasSucceeded || run.Abandonment is not null
+        ? ""
+        : $"Another recovery can start only after Resume-DrRun or {RunCommands.Abandon(run.Plan.Id)}. ";
 
     private static string Finish(RunHistory run) => run.HasSucceeded ? "" : "Get-DrScenario shows the next step. ";
 }

@@ -5,7 +5,9 @@ using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Tests.Observation;
@@ -45,6 +47,17 @@ public sealed class PointInTimeUndoPlanTests
     [Fact]
     public void Old_data_that_is_gone_is_refused() =>
         Assert.Equal("NothingToGoBackTo", Refusal(() => Undo<PutCopyInPlace>(new(OldData.Gone, 0, []))));
+
+    [Fact]
+    public void The_way_back_of_an_unfinished_run_begins_with_the_release_of_its_lock()
+    {
+        var plan = PointInTimePlanTests.Draft(Healthy).CrashedAt(step => step.PointOfNoReturn).Plan;
+        var run = RunHistory.Begin(plan with { Request = s_inPlace with { InPlace = false } });
+
+        var remedy = RunRefusals.NothingToGoBackTo(run, run.Plan.Steps.First(step => step.PointOfNoReturn)).Remedy;
+
+        Assert.Contains($"or Stop-DrRun {run.Plan.Id}. To return to the data", remedy, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void A_newer_timeline_in_the_archive_is_refused() => Assert.Equal(
