@@ -10,6 +10,8 @@ public sealed class StartErrorTests
 {
     private const string Start = "LOG:  starting PostgreSQL 15.14 on x86_64-pc-linux-gnu";
     private const string End = "LOG:  database system is shut down";
+    private const string Stop = "LOG:  received fast shutdown request";
+    private const string ArchiverFailed = "LOG:  archive command failed with exit code 104";
     private const string Status = "FATAL:  could not access status of transaction 725";
     private const string Detail = "DETAIL:  Could not open file \"pg_xact/0000\": ";
     private const string NoCheckpoint = "PANIC:  could not locate a valid checkpoint record";
@@ -53,6 +55,24 @@ public sealed class StartErrorTests
     [InlineData("DataDamaged")]
     public void An_error_of_an_earlier_start_is_no_cause(string? kind, params string[] later) =>
         Assert.Equal(kind, ErrorIn([Start, NoCheckpoint, End, .. later])?.Kind.ToString());
+
+    [Theory]
+    [InlineData(null, Stop, End)]
+    [InlineData(null, "LOG:  received smart shutdown request", ArchiverFailed, End)]
+    [InlineData("DataDamaged", "FATAL:  invalid page in block 5 of relation base/5/1259", Stop, End)]
+    [InlineData("DiskFull")]
+    [InlineData("DiskFull", "PANIC:  could not write to file \"pg_wal/xlogtemp.9\": No space left on device", End)]
+    public void A_failure_of_the_archiver_is_no_cause_of_a_requested_shutdown(string? kind, params string[] later)
+    {
+        string[] archiver =
+        [
+            "P00  ERROR: [104]: archive-push command encountered error(s):",
+            "repo1: [FileWriteError] unable to write '/mnt/backup/a.pgbackrest.tmp': [28] No space left on device",
+            ArchiverFailed,
+        ];
+
+        Assert.Equal(kind, ErrorIn([Start, .. archiver, .. later])?.Kind.ToString());
+    }
 
     [Fact]
     public void A_program_that_has_run_since_is_not_called_missing() => Assert.Contains(

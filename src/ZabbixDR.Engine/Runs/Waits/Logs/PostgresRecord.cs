@@ -88,7 +88,7 @@ internal static partial class PostgresRecord
     [GeneratedRegex(
         @"^(\w{5}: )?(could not |archiv(e|ing) |configuration file |new timeline |(check of )?private key "
         + "|started streaming WAL|database system is (ready|shut down)|starting PostgreSQL|redirecting log output"
-        + "|record with incorrect prev-link)")]
+        + @"|record with incorrect prev-link|received \w+ shutdown request)")]
     private static partial Regex OfServer();
 
     // Some languages keep the word FATAL, and jsonlog always does. Their letters or their commonest words tell them.
