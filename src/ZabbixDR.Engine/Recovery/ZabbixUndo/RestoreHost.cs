@@ -57,11 +57,19 @@ public static class RestoreHost
                 ? await wal.FindAsync(mistake.Xid, time, path.Timeline, cancellation).ConfigureAwait(false)
                 : null;
             var isOfDiscovery = new DiscoveryDeletions(writer.Tables).DeletedOnlyDiscovered(found);
-            parts.Add(wal.LostNothing(found)
-                ? throw HostErrors.NothingToRestore(mistake.Xid)
-                : PartOf(source, mistake with { IsOfDiscovery = isOfDiscovery }, path));
+            if (!wal.LostNothing(found))
+            {
+                parts.Add(PartOf(source, mistake with { IsOfDiscovery = isOfDiscovery }, path));
+            }
+            else if (mistakes.Count > 1)
+            {
+                messages?.Report(new(true, $"Transaction {mistake.Xid} is left out: it deleted no host."));
+            }
         }
 
+        mistakes = parts.Count > 0
+            ? [.. mistakes.IntersectBy(parts.Select(part => part.Mistake.Xid), mistake => mistake.Xid)]
+            : throw HostErrors.NothingToRestore(mistakes[^1].Xid);
         if (!options.IsValuesOnly && parts.Exists(part => part.Mistake.IsOfDiscovery))
         {
             messages?.Report(new OperationMessage(IsWarning: true, HostErrors.DiscoveryDeletesAgain));

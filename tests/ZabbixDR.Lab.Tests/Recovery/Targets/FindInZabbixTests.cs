@@ -88,6 +88,9 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
         Assert.Contains(fixture.Session.Shown, text => text.Contains("Bring back", StringComparison.Ordinal));
         var refused = fixture.Session.Run($"Restore-ZabbixHost -TargetXid {other} -WhatIf").SingleError;
         Assert.StartsWith("NothingToRestore,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
+        var both = fixture.Session.Run(
+            $"param($t) [pscustomobject]@{{ Xid = {other} }}, $t | Restore-ZabbixHost -All -WhatIf", named).Require();
+        Assert.Contains($"Transaction {other} is left out: it deleted no host.", both.Warnings);
     }
 
     [Fact]
