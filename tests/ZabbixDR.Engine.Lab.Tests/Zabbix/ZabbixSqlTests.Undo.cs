@@ -163,6 +163,38 @@ public sealed partial class ZabbixSqlTests
         Assert.Equal(["The old password of user anna would work again."], result.Warnings);
     }
 
+    [Fact]
+    public async Task A_preview_names_the_item_or_trigger_that_a_row_belongs_to()
+    {
+        const string Before =
+            """
+            INSERT INTO triggers (triggerid, description, expression) VALUES (202, 'no ping', '{302}=0');
+            INSERT INTO functions (functionid, itemid, triggerid, name, parameter) VALUES (302, 102, 202, 'last', '$');
+            INSERT INTO trigger_depends (triggerdepid, triggerid_down, triggerid_up) VALUES (1, 201, 202);
+            INSERT INTO trigger_tag (triggertagid, triggerid, tag, value) VALUES (1, 201, 'scope', 'speed');
+            INSERT INTO item_tag (itemtagid, itemid, tag, value) VALUES (1, 101, 'component', 'cpu');
+            INSERT INTO item_preproc (item_preprocid, itemid, type, error_handler) VALUES (1, 101, 1, 1)
+            """;
+        const string Change =
+            """
+            DELETE FROM trigger_depends; DELETE FROM trigger_tag; DELETE FROM item_tag;
+            UPDATE item_preproc SET error_handler = 0
+            """;
+        var change = await SampleChange.MakeAsync(postgres, "7.0", Change, Before);
+
+        var result = Assert.Single(await change.UndoAllAsync(isPreview: true));
+
+        Assert.Equal(
+            [
+                "web01, dependency of trigger high load on trigger web02: no ping: ",
+                "web01, preprocessing step of item load: Discard value",
+                "web01, tag component of item load: cpu",
+                "web01, tag scope of trigger high load: speed",
+            ],
+            result.Preview.Select(row => $"{row.Host}, {row.Object}: {row.RestoredText}")
+                .Order(StringComparer.Ordinal));
+    }
+
     // TimescaleDB keeps a batch as a row with a plain itemid, in a table with columns of this type.
     [Fact]
     public async Task A_deleted_batch_selects_the_values_of_its_item_on_a_server_that_can_read_them()

@@ -415,9 +415,9 @@ public sealed partial class ZabbixSqlTests(PlainPostgres postgres) : IClassFixtu
     [InlineData("UPDATE hosts SET name = 'a' WHERE hostid = 11", "UPDATE hosts SET name = 'b' WHERE hostid = 11",
         "host web01 (name)")]
     [InlineData("DELETE FROM host_tag; INSERT INTO host_tag VALUES (2, 11, 'rack', '8')",
-        "UPDATE host_tag SET value = '9'", "host_tag rack of host web01 (value)")]
+        "UPDATE host_tag SET value = '9'", "tag rack of host web01 (value)")]
     [InlineData("DELETE FROM host_tag; INSERT INTO host_tag VALUES (2, 11, 'rack', '8')",
-        "DELETE FROM host_tag", "host_tag rack of host web01 (replaced)")]
+        "DELETE FROM host_tag", "tag rack of host web01 (replaced)")]
     public async Task A_field_that_was_changed_again_is_named_and_only_force_overwrites_it(
         string statements, string later, string conflict)
     {

@@ -47,6 +47,19 @@ LANGUAGE sql STABLE AS $$
     WHERE child = relname AND columns = ARRAY[field] AND kind <> 'own' AND content @> applies LIMIT 1
 $$;
 
+-- A tag, a step or a dependency means nothing without the object that it belongs to. The preview has a column for the
+-- host, so only another host is named.
+CREATE FUNCTION pg_temp.parents_of(relname text, content jsonb) RETURNS text LANGUAGE sql STABLE AS $$
+    SELECT string_agg(words || CASE WHEN starts_with(name, own) THEN substr(name, length(own) + 1) ELSE name END,
+        '' ORDER BY number)
+    FROM (
+        VALUES (1, 'itemid', ' of item '), (2, 'triggerid', ' of trigger '), (3, 'triggerid_down', ' of trigger '),
+            (4, 'triggerid_up', ' on trigger '), (5, 'graphid', ' in graph '), (6, 'httptestid', ' of web scenario ')
+    ) parents (number, field, words), pg_temp.name_of(relname, content, field, TRUE) name,
+        concat(pg_temp.host_of(content), ': ') own
+    WHERE content ? field
+$$;
+
 CREATE FUNCTION pg_temp.text_of(schema text, relname text, content jsonb, field text, is_present bool) RETURNS text
 LANGUAGE sql STABLE STRICT AS $$
     SELECT coalesce(

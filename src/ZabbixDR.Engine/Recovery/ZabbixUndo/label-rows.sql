@@ -5,9 +5,11 @@ CREATE FUNCTION pg_temp.label(relname text, content jsonb) RETURNS text LANGUAGE
         WHEN 'hstgrp' THEN 'group' WHEN 'usrgrp' THEN 'user group' WHEN 'sysmaps' THEN 'map'
         WHEN 'hostmacro' THEN 'macro' WHEN 'globalmacro' THEN 'macro' WHEN 'httptest' THEN 'web scenario'
         WHEN 'hosts_templates' THEN 'template link' WHEN 'item_preproc' THEN 'preprocessing step'
+        WHEN 'host_inventory' THEN 'inventory' WHEN 'trigger_depends' THEN 'dependency'
+        WHEN 'graphs_items' THEN 'graph item' WHEN 'httpstep' THEN 'step'
         WHEN 'drules' THEN 'discovery rule' WHEN 'config' THEN 'the settings' WHEN 'media_type' THEN 'media type'
         ELSE CASE WHEN relname ~ '^(item|trigger|graph|user|action|maintenance|service|script|setting)s$'
-            THEN left(relname, -1) ELSE relname END END,
+            THEN left(relname, -1) WHEN relname ~ '_tag$' THEN 'tag' ELSE relname END END,
         coalesce(
             CASE relname WHEN 'users' THEN content->>'username' WHEN 'triggers' THEN content->>'description' END,
             content->>'host', nullif(content->>'name', ''), content->>'macro', content->>'tag'))

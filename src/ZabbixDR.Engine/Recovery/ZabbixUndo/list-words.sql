@@ -29,6 +29,8 @@ SELECT string_to_array(name, '.') AS place, code, word FROM (VALUES
         "20": "Discard unchanged with heartbeat", "21": "JavaScript", "22": "Prometheus pattern",
         "23": "Prometheus to JSON", "24": "CSV to JSON", "25": "Replace", "26": "Check for not supported value",
         "27": "XML to JSON", "28": "SNMP walk value", "29": "SNMP walk to JSON", "30": "SNMP get value"}'),
+    ('{item_preproc.error_handler}', '{"0": "Default", "1": "Discard value", "2": "Set value to",
+        "3": "Set error to"}'),
     ('{triggers.type}', '{"0": "Single", "1": "Multiple"}'),
     ('{triggers.recovery_mode}', '{"0": "Expression", "1": "Recovery expression", "2": "None"}'),
     ('{triggers.correlation_mode}', '{"0": "All problems", "1": "All problems if tag values match"}'),

@@ -1,7 +1,7 @@
 -- Prints what was just written, and what is in its way, as lines of JSON. No secret leaves the server.
 WITH written (action, relname, content, field, present, old, conflict) AS (
     SELECT 'Revert', relname, deleted.content, name, present.content, deleted.content,
-        CASE WHEN is_conflict THEN 'it was changed again since, so the undo needs -Force' END
+        CASE WHEN is_conflict THEN 'it was changed again since, and only -Force overwrites that' END
     FROM fields JOIN present USING (relname, key) JOIN deleted USING (id, relname)
     WHERE format('%s.%s', relname, name) !~ :'derived'
 
@@ -32,7 +32,7 @@ FROM (
                 SELECT host FROM :"schema".hosts WHERE hostid = (content->>'templateid')::bigint))
             WHEN 'hosts_groups' THEN concat('membership of group ', (
                 SELECT name FROM :"schema".hstgrp WHERE groupid = (content->>'groupid')::bigint))
-            ELSE pg_temp.label(relname, content) END,
+            ELSE concat(pg_temp.label(relname, content), pg_temp.parents_of(relname, content)) END,
         field, texts[1], texts[2], texts[3], texts[4], conflict
     FROM masked, LATERAL (
         SELECT array_agg(CASE WHEN is_secret AND stored <> '' THEN '******'

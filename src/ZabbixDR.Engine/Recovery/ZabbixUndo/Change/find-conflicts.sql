@@ -33,6 +33,7 @@ SELECT relname, columns[1] AS own, inserted.content->columns[1] AS parent
 FROM inserted JOIN present USING (relname, key) JOIN keys ON child = relname AND kind = 'cascade'
 WHERE present.content IS NULL AND inserted.content->columns[1] <> 'null';
 
+-- Replaced functions are no conflict of their own, because the expression of their trigger has changed with them.
 INSERT INTO conflicts (
     SELECT format('%s (%s)', label, string_agg(name, ', ' ORDER BY name)), TRUE FROM fields
     WHERE is_conflict AND format('%s.%s', relname, name) !~ :'derived' GROUP BY id, label
@@ -44,6 +45,6 @@ INSERT INTO conflicts (
     GROUP BY relname, inserted.key, present.content
     UNION SELECT format('%s (replaced)', pg_temp.full_label(relname, content)), FALSE
     FROM missing JOIN keys ON child = relname AND kind = 'cascade'
-    WHERE (relname, columns[1], content->columns[1]) IN (TABLE replaced)
+    WHERE (relname, columns[1], content->columns[1]) IN (TABLE replaced) AND relname <> 'functions'
 );
 SELECT to_json(conflict) FROM conflicts ORDER BY conflict;
