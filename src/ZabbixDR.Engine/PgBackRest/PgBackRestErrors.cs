@@ -13,6 +13,9 @@ internal static partial class PgBackRestErrors
     private const string KeyElement = "AWSAccessKeyId";
     private const string CheckConnection =
         "Check the repository host or object store, and the network connection from this node.";
+    private const string FreeRepository =
+        "Enlarge the repository's storage, or pass the label of a set that you no longer need to "
+        + "Remove-PgBackRestBackup. Get-PgBackRestBackup lists the sets. WAL archiving needs the same space.";
     private const string CheckKeys =
         "The object store rejects the keys in the node's pgBackRest configuration, "
         + "or their policy does not allow this. Debug-DrDeployment S3 shows which.";
@@ -100,14 +103,11 @@ internal static partial class PgBackRestErrors
     /// <error>The repository has too little disk space for the estimated size of the backup.</error>
     public static DrException BackupRoomMissing(string node, string stanza, string found) => DrException.Of(
         DrErrorKind.DiskFull, node, $"Backing up the stanza {stanza}", found,
-        "Free space with Remove-PgBackRestBackup or a smaller retention, or enlarge the storage. "
-            + "WAL archiving needs the same space. -SkipSpaceCheck backs up anyway.");
+        $"{FreeRepository} -SkipSpaceCheck backs up anyway.");
 
     /// <error>pgBackRest ran out of disk space.</error>
     public static DrException NoSpaceLeft(string node, NodeCommand command, int code, string text) => DrException.Of(
-        DrErrorKind.DiskFull, node, Running(command), Back(code, text),
-        "Free space in the repository: run pgbackrest expire with a smaller retention, or enlarge the storage. "
-            + "WAL archiving needs the same space.");
+        DrErrorKind.DiskFull, node, Running(command), Back(code, text), FreeRepository);
 
     /// <error>The repositories do not have the stanza.</error>
     public static DrException StanzaMissing(

@@ -102,7 +102,7 @@ internal static class WindowsSection
         {
             not PgTimelineBranch.EarlierDatabase when window.IsPastRetention => (Tone.Plain, ""),
             PgTimelineBranch.Current => (Tone.Good, "The current timeline."),
-            PgTimelineBranch.Left => (Tone.Plain, "The cluster has left this timeline."),
+            PgTimelineBranch.Left => (Tone.Plain, "The database has left this timeline."),
             PgTimelineBranch.EarlierDatabase =>
                 (Tone.Plain, "An earlier database: only its own version of PostgreSQL can recover it."),
             PgTimelineBranch.Stray => (Tone.Warning, "Not in the history of the cluster."),
