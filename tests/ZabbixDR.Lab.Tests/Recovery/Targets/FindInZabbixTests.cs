@@ -214,10 +214,14 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
         Assert.Empty(fixture.Session.Run($"{search} -InformationVariable global:said").Require().Output);
         Assert.Matches("without an entry", string.Concat(fixture.Session.Run("$said").Output));
 
-        // The segment after the commit's and the newest one may be read anyway. Only a search reads one between them.
-        await QueryAsync("CREATE TABLE find_days (); SELECT pg_switch_wal()");
-        var later = await QueryAsync("CREATE TABLE find_other (); SELECT pg_walfile_name(pg_switch_wal())");
-        await QueryAsync("DROP TABLE find_other");
+        // A plan reads a few segments anyway, to check that they continue each other. Only a search reads them all.
+        var later = new List<string>();
+        while (later.Count < 12)
+        {
+            later.Add(await QueryAsync(
+                "CREATE TABLE find_other (); DROP TABLE find_other; SELECT pg_walfile_name(pg_switch_wal())"));
+        }
+
         await _pgBackRest.ArchiveWalAsync(_leader);
         await using var log = await PgBackRestCalls.StartAsync(Lab);
         fixture.Session.Run(
@@ -235,7 +239,8 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
         await _api.DeleteAsync("host", host);
         var (calls, own) = (await log.ReadAsync(), await QueryAsync($"SELECT pg_walfile_name('{change.Lsn}')"));
         Assert.Contains(calls, call => call.Contains($"archive-get {own}", StringComparison.Ordinal));
-        Assert.DoesNotContain(calls, call => call.Contains($"archive-get {later}", StringComparison.Ordinal));
+        Assert.Contains(
+            later, name => !calls.Any(call => call.Contains($"archive-get {name}", StringComparison.Ordinal)));
         Assert.Contains($"{{$OWNER}} of {_prefix}", string.Concat(fixture.Session.Shown), StringComparison.Ordinal);
     }
 
