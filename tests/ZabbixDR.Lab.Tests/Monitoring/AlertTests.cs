@@ -54,6 +54,7 @@ public sealed class AlertTests(LabFixture fixture)
         {
             await File.WriteAllBytesAsync(file, sound);
             await Lab.ExecAsync(Management, "sh", "-c", $"systemctl stop {Units} heartbeat; systemctl reset-failed");
+            await Lab.ExecAsync(Management, "umount", "/proc/uptime");
             await OnServersAsync("start");
             await _management.RunAsync("Uninstall-DrSchedule");
             await _management.RemoveAsync();
@@ -78,6 +79,10 @@ public sealed class AlertTests(LabFixture fixture)
             """);
         Assert.DoesNotContain("would fail", await _management.RunAsync("Install-DrSchedule"));
         await ShellAsync($"systemctl stop {Units}");
+
+        // The lab has just booted. In that state, the job would wait ten minutes for a healthy deployment.
+        await ShellAsync(
+            "awk '{ print $1 + 3600, $2 }' /proc/uptime >/run/uptime; mount --bind /run/uptime /proc/uptime");
     }
 
     /// <summary>Lets the timer start the job Readiness until that has called the hook.</summary>

@@ -4,7 +4,7 @@ namespace ZabbixDR.Lab.Tests;
 public abstract class DeletedHostsTests(LabFixture fixture) : HistoryGround(fixture)
 {
     private const string Counter = $"/{ProxyCounter.Host}/{ProxyCounter.Key}";
-    private const string ProxyDiscovery = "key_ = 'zabbix.proxy.discovery'";
+    private const string OwnDiscovery = "key_ IN ('zabbix.proxy.discovery', 'zabbix.nodes.discovery')";
 
     [Fact]
     public async Task The_hosts_are_back_and_the_counter_has_no_gap_and_no_duplicate()
@@ -12,8 +12,8 @@ public abstract class DeletedHostsTests(LabFixture fixture) : HistoryGround(fixt
         await Frontend.StartAsync();
         try
         {
-            // Zabbix would discover a new proxy at some time, perhaps after the target, and make items for it.
-            await QueryAsync($"UPDATE items SET status = 1 WHERE {ProxyDiscovery}");
+            // Zabbix would discover a proxy or its HA nodes at some time, perhaps after the target, and make items.
+            await QueryAsync($"UPDATE items SET status = 1 WHERE {OwnDiscovery}");
             await using var counter = new ProxyCounter(Lab, Frontend);
             await counter.StartAsync();
             await RecoverAsync(counter);
@@ -23,7 +23,7 @@ public abstract class DeletedHostsTests(LabFixture fixture) : HistoryGround(fixt
             var hosts = await QueryAsync("SELECT hostid FROM hosts WHERE host ~ '^(web[0-9]{2}|scaled|late)$'");
             await (hosts.Length == 0 ? Task.CompletedTask : Frontend.DeleteAsync("host", hosts.Split('\n')));
             await Frontend.StopAsync();
-            await QueryAsync($"UPDATE items SET status = 0 WHERE {ProxyDiscovery}");
+            await QueryAsync($"UPDATE items SET status = 0 WHERE {OwnDiscovery}");
         }
     }
 
