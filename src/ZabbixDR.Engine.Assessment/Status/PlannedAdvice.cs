@@ -114,6 +114,12 @@ internal sealed class PlannedAdvice(DeploymentState state, Func<RecoveryRequest,
                 one = site with { Archives = ArchiveOfNodes.ByNode(archives) };
             }
 
+            // Without a path, the command takes the newest snapshot.
+            if (one is EtcdFreshRequest fresh)
+            {
+                one = fresh with { Snapshot = EtcdFreshPlan.FindNewestSnapshot(deployment) };
+            }
+
             var made = one is ClusterRestoreRequest rebuild
                 ? await RebuildPreview.PlanAsync(deployment, rebuild, stop).ConfigureAwait(false)
                 : await one.PlanAsync(deployment, RunIdentity.NewId(Clock.Now), stop).ConfigureAwait(false);

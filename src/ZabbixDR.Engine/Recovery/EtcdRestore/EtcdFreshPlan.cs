@@ -207,7 +207,7 @@ public static class EtcdFreshPlan
         return string.Join(", ", names.Take(Enough)) + (names.Count > Enough ? " and more" : "");
     }
 
-    private static string? FindNewestSnapshot(DeploymentSession deployment) =>
+    internal static string? FindNewestSnapshot(DeploymentSession deployment) =>
         deployment.Topology.Etcd?.SnapshotDirectory is { } folder && Directory.Exists(folder)
             ? deployment.Etcd.NewestSnapshotIn(folder)?.Path
             : null;

@@ -6,7 +6,7 @@ using ZabbixDR.Engine.Runs.Plans;
 namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 
 /// <summary>The request for a new, empty etcd cluster that replaces the old one.</summary>
-/// <param name="Snapshot">The snapshot with the users; null for the newest one that is kept here, if any.</param>
+/// <param name="Snapshot">The snapshot with the users; null if there is none.</param>
 /// <param name="Force">Whether to lose the keys of other applications than Patroni.</param>
 public sealed record EtcdFreshRequest(string? Snapshot, bool Force) : UndoableRequest
 {
