@@ -111,7 +111,11 @@ public sealed class SingleServerHistoryTests(LabFixture fixture) : SingleServerR
         await CauseAsync("take_dump");
         await MarkAsync(200);
         await ArchiveWalAsync();
+
+        // Zabbix would end if it met the half-loaded database, and the scenario would name that first.
+        await ShellAsync("systemctl stop zabbix-server");
         await CauseAsync("load_dump_into_new_instance");
+        await ShellAsync("systemctl start zabbix-server");
 
         Assert.Contains("created anew", Findings("recovery.timeline"));
         var scenario = await ScenarioAsync("another database");

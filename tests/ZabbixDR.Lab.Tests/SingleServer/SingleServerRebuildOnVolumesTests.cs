@@ -27,7 +27,7 @@ public sealed class SingleServerRebuildOnVolumesTests(LabFixture fixture, ITestO
         Refuse(Rebuild, "DataVolumeNotMounted", "mount /pgwal");
         await ShellAsync("sed -i /pgwal/d /etc/fstab");
         Advice("is a new host", "chown");
-        await ShellAsync(Refuse(Rebuild, "DataOwnerDiffers").Split("\n  sudo ")[1]);
+        await ShellAsync(Refuse(Rebuild, "DataOwnerDiffers").Split("\n  sudo ")[1].Split('\n')[0]);
         await RebuildAsync(restores: false);
         Assert.Equal("5MB", await QueryAsync("SHOW work_mem"));
 

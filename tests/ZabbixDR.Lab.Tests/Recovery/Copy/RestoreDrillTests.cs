@@ -85,8 +85,8 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
         }
         finally
         {
-            await Lab.QueryAsync(_leader, "zabbix", "DROP TABLE drill");
-            await Lab.QueryAsync(_leader, "zabbix", "DROP TABLESPACE space");
+            // Any later drill across this part of the archive would fail too.
+            await Lab.ResetAsync();
         }
 
         async Task<string> SumAsync() => (await Lab.ExecCheckedAsync(
@@ -305,15 +305,16 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
     {
         // Into the archive goes more than the second one has room for; into the first the set does not fit.
         await Lab.QueryAsync(
-            _leader, "zabbix", "CREATE TABLE drill AS SELECT n, repeat('x', 500) FROM generate_series(1, 150000) n");
+            _leader, "zabbix", "CREATE TABLE drill AS SELECT n, repeat('x', 500) FROM generate_series(1, 300000) n");
         await _pgBackRest.ArchiveWalAsync(_leader);
         await Lab.ExecCheckedAsync(
             _standby, "sh", "-ec", $"mkdir {Small}; mount -t tmpfs -o size=64m drill {Small}; chmod 0755 {Small}");
         try
         {
             var refused = Drill().SingleError;
-            var size =
-                (await _pgBackRest.SetsAsync(_leader))[^1].GetProperty("info").GetProperty("size").GetInt64() * 12 / 10;
+            var set = (await _pgBackRest.SetsAsync(_leader))[^1].GetProperty("info").GetProperty("size").GetInt64();
+            const long Prefetched = 64 << 20;
+            var size = (set + Prefetched) * 12 / 10;
             await Lab.ExecCheckedAsync(
                 _standby, "mount", "-o", string.Create(CultureInfo.InvariantCulture, $"remount,size={size}"), Small);
             var filled = Drill();

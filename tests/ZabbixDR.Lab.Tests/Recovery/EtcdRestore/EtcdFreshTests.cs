@@ -87,7 +87,7 @@ public sealed class EtcdFreshTests : IAsyncLifetime
     [Trait("Category", "Campaign")]
     public async Task After_a_reboot_without_etcd_the_server_with_the_newest_data_leads()
     {
-        var snapshot = Save();
+        _fixture.Session.Run("Save-EtcdSnapshot").Require();
         await Lab.QueryAsync(_leader, "zabbix", "CREATE TABLE before_reboot AS SELECT generate_series(1, 100)");
         try
         {
@@ -96,7 +96,7 @@ public sealed class EtcdFreshTests : IAsyncLifetime
             await Task.WhenAll(Servers.Select(server => Lab.StartAsync(server)));
 
             var scenario = Assert.Single(_fixture.Session.Run("Get-DrScenario").Require().As<DrScenario>());
-            _fixture.Session.Run($"param($s) $s | {scenario.Next} -Confirm:$false", snapshot).Require();
+            _fixture.Session.Run($"{scenario.Next} -Confirm:$false").Require();
 
             Assert.Contains($"{_leader} has the newest data", scenario.Loses, StringComparison.Ordinal);
             await IsFreshAsync();
@@ -222,7 +222,7 @@ public sealed class EtcdFreshTests : IAsyncLifetime
             session.Run("Save-EtcdSnapshot").Require();
             var refusal = session.Run($"{scenario.Next} -Force -Confirm:$false").SingleError;
             Assert.Equal("SnapshotWithoutPatroniUser", refusal.FullyQualifiedErrorId.Split(',')[0]);
-            var advised = refusal.Exception.Message.Split("has this user: ")[1];
+            var advised = refusal.Exception.Message.Split("has this user: ")[1].Split('\n')[0];
             var run = Assert.Single(session.Run($"{advised} -Confirm:$false").Require().As<DrRun>());
 
             Assert.Equal(DrRunStatus.Succeeded, run.Status);

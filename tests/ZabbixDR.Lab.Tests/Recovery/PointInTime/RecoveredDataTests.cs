@@ -146,12 +146,12 @@ public sealed partial class RecoveredDataTests(LabFixture fixture, ITestOutputHe
     }
 
     // The lab has one version of Zabbix. Its upgrade is a change of the schema, on which the installed servers do not
-    // start, and no package is replaced.
+    // start, and no package is replaced. The page's first step needs a real package: see UpgradeRehearsalChain.
     [Fact]
     public async Task The_page_about_an_upgrade_leads_back_to_the_old_schema()
     {
         var page = await File.ReadAllTextAsync(Repository.In("docs/recovery/zabbix-upgrade.md"));
-        var halves = page.Split("\n## Roll back\n");
+        var halves = page[page.IndexOf("### 2. ", StringComparison.Ordinal)..].Split("\n## Roll back\n");
         var version = await ZabbixAsync("SELECT mandatory FROM dbversion");
 
         var backRest = new LabPgBackRest(Lab);
@@ -172,7 +172,7 @@ public sealed partial class RecoveredDataTests(LabFixture fixture, ITestOutputHe
         var after = await TypeAsync(session, halves[1].Replace(search.Value, "", StringComparison.Ordinal));
 
         Assert.Equal(patch, $"{Assert.Single(found).Xid}");
-        Assert.True(Assert.Single(before.OfType<PgRecoveryTarget>()).IsReachable);
+        Assert.True(Assert.Single(before.OfType<PgRestoreDrill>()).Passed);
         var result = Assert.Single(after.OfType<PgPointInTimeRestore>());
         Assert.Equal("after reaching consistency", result.Stop);
         Assert.DoesNotContain(session.Run("Get-PgBackRestBackup").Require().As<PgBackRestBackup>(), set => set.IsKept);
