@@ -133,7 +133,7 @@ public sealed class RemovePgBackRestBackupCommand : DeploymentCmdlet
             else if (AskToChange(work.Text, "Remove this?", work.Title) is { } permit)
             {
                 var removed = await work.RunAsync(permit, Messages(), cancellation);
-                Say(removed.Count == 0 ? "Removed WAL, but no complete backup set." : $"Removed {string.Join(", ", removed)}.");
+                Say($"Removed {(removed.Count == 0 ? "WAL, but no complete set" : string.Join(", ", removed))}.");
                 WriteObject(removed, enumerateCollection: true);
                 return removed;
             }
