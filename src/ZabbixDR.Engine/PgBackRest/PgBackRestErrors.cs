@@ -14,8 +14,9 @@ internal static partial class PgBackRestErrors
     private const string CheckConnection =
         "Check the repository host or object store, and the network connection from this node.";
     private const string FreeRepository =
-        "Enlarge the repository's storage, or pass the label of a set that you no longer need to "
-        + "Remove-PgBackRestBackup. Get-PgBackRestBackup lists the sets. WAL archiving needs the same space.";
+        "If the repository is full, enlarge its storage, or remove a set that you no longer need: "
+        + "Get-PgBackRestBackup lists the sets, and Remove-PgBackRestBackup takes a label. "
+        + "WAL archiving needs the same space.";
     private const string CheckKeys =
         "The object store rejects the keys in the node's pgBackRest configuration, "
         + "or their policy does not allow this. Debug-DrDeployment S3 shows which.";
@@ -107,7 +108,7 @@ internal static partial class PgBackRestErrors
 
     /// <error>pgBackRest ran out of disk space.</error>
     public static DrException NoSpaceLeft(string node, NodeCommand command, int code, string text) => DrException.Of(
-        DrErrorKind.DiskFull, node, Running(command), Back(code, text), FreeRepository);
+        DrErrorKind.DiskFull, node, Running(command), Back(code, text), $"Free space on that disk. {FreeRepository}");
 
     /// <error>The repositories do not have the stanza.</error>
     public static DrException StanzaMissing(
