@@ -5,7 +5,7 @@ namespace ZabbixDR.Engine.Runs.Waits.Logs;
 /// <summary>PostgreSQL appends to its log at each start. The error of an earlier one may be cured by now.</summary>
 internal static partial class PostgresStarts
 {
-    /// <summary>The log without the errors that cannot be why PostgreSQL does not run now.</summary>
+    /// <summary>The log without the fatal errors of earlier starts, and the archiver's before a shutdown.</summary>
     /// <param name="log">The records, oldest first.</param>
     /// <param name="isRestarting">Whether it is started again and again, and the last start may yet fail.</param>
     public static List<LogLine> Last(List<LogLine> log, bool isRestarting)
