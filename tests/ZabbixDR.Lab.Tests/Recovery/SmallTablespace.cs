@@ -19,6 +19,13 @@ internal sealed class SmallTablespace(TwoSiteLab lab, string leader)
 
         var table = $"{lab.Plan.Generation.ZabbixSchema}.history_uint";
         await lab.QueryAsync(leader, "zabbix", $"CREATE TABLESPACE small LOCATION '{MountPoint}/space'");
+
+        // TimescaleDB creates each chunk as the table's owner, and refuses a tablespace that the owner cannot use.
+        if (lab.Plan.Generation.IsReference)
+        {
+            await lab.QueryAsync(leader, "zabbix", "GRANT CREATE ON TABLESPACE small TO zabbix");
+        }
+
         await lab.QueryAsync(leader, "zabbix", $"ALTER TABLE {table} SET TABLESPACE small");
         await lab.QueryAsync(leader, "zabbix", $"ALTER INDEX {table}_pkey SET TABLESPACE small");
     }

@@ -83,10 +83,14 @@ public abstract class UserSettingsChain(LabFixture fixture) : RecoveryChain(fixt
         {
             Run(command);
 
-            // Most of the 30 segments come from the queue without a call, and none needs a second call.
+            // Most of the 30 segments come from the queue without a call. Only the one after the end of the archive
+            // needs a second, synchronous call.
             var replay = (await calls.ReadAsync()).Where(call => call.Contains(" pg_wal/RECOVERYXLOG ")).ToList();
             Assert.InRange(replay.Count, 1, 29);
-            Assert.All(replay, call => Assert.EndsWith(" --process-max=8", call.TrimEnd()));
+            var missing = replay.Select(call => call.Split(" pg_wal/")[0].Split(' ')[^1]).Max(StringComparer.Ordinal);
+            Assert.All(
+                replay.Where(call => !call.Contains($" {missing} ")),
+                call => Assert.EndsWith(" --process-max=8", call.TrimEnd()));
         }
 
         await RequireServiceAsync();
