@@ -99,23 +99,21 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
         }
     }
 
-    [Fact]
+    [PowerShellFact]
     public async Task The_runbook_in_README_brings_back_a_deleted_host_and_then_the_database()
     {
         var readme = await File.ReadAllTextAsync(Repository.In("README.md"));
         var block = readme.Split("```powershell\nConnect-DrDeployment ./zabbixdr.yaml\n")[1].Split("```")[0];
         var paragraphs = block.Trim().Split("\n\n");
         var frontend = new FrontendApi(Lab);
-        using var session = ModuleSession.Open(Lab.TopologyFile);
         try
         {
             await frontend.StartAsync();
             var hosts = await frontend.CreateHostsAsync("web01");
-            session.Run("$global:PSDefaultParameterValues['*:Confirm'] = $false").Require();
-            session.Run(paragraphs[0]).Require();
+            await TypeAsync(paragraphs[0]);
             await frontend.DeleteAsync("host", hosts);
 
-            session.Run(paragraphs[1]).Require();
+            await TypeAsync(paragraphs[1]);
 
             const string Query = "SELECT hostid FROM hosts WHERE host = 'web01'";
             Assert.Equal(hosts[0], await Lab.QueryAsync(await Lab.LeaderAsync(), "zabbix", Query));
@@ -123,10 +121,10 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
             const string Users = "SELECT count(*) FROM users";
             var users = await Lab.QueryAsync(await Lab.LeaderAsync(), "zabbix", $"{Users}; TRUNCATE users CASCADE");
 
-            var warnings = session.Run(paragraphs[2]).Require().Warnings;
+            var log = await TypeAsync(paragraphs[2]);
 
-            Assert.DoesNotContain(warnings, warning => warning.StartsWith("not examined:", StringComparison.Ordinal));
-            Assert.Contains(warnings, warning => warning.StartsWith("users that come back", StringComparison.Ordinal));
+            Assert.DoesNotContain("WARNING: not examined:", log, StringComparison.Ordinal);
+            Assert.Contains("WARNING: users that come back", log, StringComparison.Ordinal);
             Assert.Equal(users, await Lab.QueryAsync(await Lab.LeaderAsync(), "zabbix", Users));
         }
         finally
@@ -137,6 +135,21 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
 
     private string NewestSet() =>
         fixture.Session.Run("Get-PgBackRestBackup -Latest").Require().As<PgBackRestBackup>().Single().Label;
+
+    private async Task<string> TypeAsync(string commands)
+    {
+        var script = Path.Combine(_folder, "typed.ps1");
+        await File.WriteAllTextAsync(
+            script,
+            $"""
+            param($Topology)
+            $ErrorActionPreference = 'Stop'
+            $global:PSDefaultParameterValues['*:Confirm'] = $false
+            Connect-DrDeployment $Topology
+            {commands}
+            """);
+        return await RunAsync(0, script);
+    }
 
     private async Task<string> RunAsync(int exitCode, string script, params string[] arguments)
     {

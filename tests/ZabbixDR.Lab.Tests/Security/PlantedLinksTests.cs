@@ -59,7 +59,7 @@ public sealed class PlantedLinksTests(LabFixture fixture) : IAsyncLifetime
                 for (var attempt = 0; attempt < 3; attempt++)
                 {
                     fixture.Session.Run("param($f) Restore-EtcdSnapshot $f -Confirm:$false", snapshot);
-                    fixture.Session.Run("Get-DrRun | Select-Object -First 1 | Undo-DrRun -Confirm:$false");
+                    fixture.Session.Run("@(Get-DrRun)[0] | Undo-DrRun -Confirm:$false");
                 }
 
                 await etcd.RequireUntouchedAsync();
@@ -70,7 +70,7 @@ public sealed class PlantedLinksTests(LabFixture fixture) : IAsyncLifetime
                 for (var attempt = 0; attempt < 3; attempt++)
                 {
                     fixture.Session.Run("Restore-PgPointInTime -Latest -Confirm:$false");
-                    fixture.Session.Run("Get-DrRun | Select-Object -First 1 | Undo-DrRun -Confirm:$false");
+                    fixture.Session.Run("@(Get-DrRun)[0] | Undo-DrRun -Confirm:$false");
                 }
 
                 await postgres.RequireUntouchedAsync();
