@@ -102,6 +102,10 @@ public sealed class ResetPatroniMemberCommand : DeploymentCmdlet
         if (await WalLink.FindWarningAsync(Deployment.Topology, reset.Node, cancellation) is { } link)
         {
             WriteWarning(link);
+            if (await WalLink.FindRemovalWarningAsync(Deployment.Topology, reset.Node, cancellation) is { } removal)
+            {
+                WriteWarning(removal);
+            }
         }
 
         if (AskToChange(reset.Member.Name, "Delete the data of the replica and rebuild it") is not { } permit)

@@ -24,7 +24,10 @@ public sealed class PointInTimeWalVolumeTests(LabFixture fixture) : PointInTimeG
 
         await GoOnAsync(isEmptied: false);
         Fixture.Session.Run("Invoke-PgBackRestBackup Full -Confirm:$false").Require();
-        await RecoverAsync(isRebuilt: false);
+
+        // On the reference lab, pg_hba refuses the rewind. Its rebuild uses pg_basebackup, which needs an empty data
+        // directory, and Patroni cannot remove the folder of the WAL.
+        await RecoverAsync(isRebuilt: Lab.Plan.Generation.IsReference);
         await SetRewindAsync("false");
         await RecoverAsync(isRebuilt: true);
         await SetRewindAsync("true");

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Prerequisites;
@@ -21,7 +22,9 @@ internal sealed record WaitForReplica : NodeStep
     // Patroni begins a rewind within a few loops, once the primary has written a checkpoint.
     private static readonly TimeSpan s_rewindBegins = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_betweenChecks = TimeSpan.FromSeconds(5);
+    private static readonly string s_dropLink = WalVolume.Script("drop-wal-link.sh");
     private bool _isRebuilt;
+    private bool _isUnlinked;
 
     public required string Primary { get; init; }
 
@@ -42,6 +45,7 @@ internal sealed record WaitForReplica : NodeStep
         [
             "(PostgreSQL) SELECT received_tli, status FROM pg_stat_wal_receiver",
             "(Patroni, if it has diverged and cannot be rewound) POST /reinitialize",
+            "(if that fails because Patroni cannot remove the folder behind a linked pg_wal) rm pg_wal, and again",
             $"(PostgreSQL on {primary.Name}, if pg_basebackup waits for one) CHECKPOINT",
             ArchiveBypass.Command,
         ],
@@ -149,9 +153,12 @@ internal sealed record WaitForReplica : NodeStep
             return;
         }
 
-        var patroni = _isRebuilt
-            ? throw StandbyStillDiverged(evidence)
-            : await RunNodes.ChangePatroniAsync(Node!, cancellation).ConfigureAwait(false);
+        if (_isRebuilt && !await TryUnlinkWalAsync(cancellation).ConfigureAwait(false))
+        {
+            throw StandbyStillDiverged(evidence);
+        }
+
+        var patroni = await RunNodes.ChangePatroniAsync(Node!, cancellation).ConfigureAwait(false);
         await RequireIntactBackupAsync(evidence, cancellation).ConfigureAwait(false);
         var ofLink = IsWalLinkedLater
             ? null
@@ -159,7 +166,7 @@ internal sealed record WaitForReplica : NodeStep
         try
         {
             // Without force, Patroni refuses while it rewinds.
-            await patroni.ReinitializeAsync(force: obstacle is not null, cancellation).ConfigureAwait(false);
+            await patroni.ReinitializeAsync(_isUnlinked || obstacle is not null, cancellation).ConfigureAwait(false);
         }
         catch (DrException refusal) when (refusal.Kind == DrErrorKind.Busy)
         {
@@ -169,8 +176,30 @@ internal sealed record WaitForReplica : NodeStep
         _isRebuilt = true;
         diverged.Reset();
         var why = obstacle ?? "Patroni's log there shows why";
-        messages?.Report(new OperationMessage(
-            IsWarning: true, $"Rebuilding {Node}: {evidence}, and Patroni cannot rewind it ({why}). {ofLink}".Trim()));
+        var warning = _isUnlinked
+            ? $"Rebuilding {Node} again, without the link pg_wal: Patroni could not remove the folder behind it."
+            : $"Rebuilding {Node}: {evidence}, and Patroni cannot rewind it ({why}). {ofLink}".Trim();
+        messages?.Report(new OperationMessage(IsWarning: true, warning));
+    }
+
+    // Patroni has deleted the WAL behind the link, but has left the data. pg_basebackup refuses such a directory, so
+    // each further rebuild would fail too. Without the link, Patroni can remove the data.
+    private async Task<bool> TryUnlinkWalAsync(CancellationToken cancellation)
+    {
+        var finding = WalLink.FindUnremovableAsync(Deployment.Topology, Seen, cancellation);
+        if (await finding.ConfigureAwait(false) is not var (link, target) || _isUnlinked)
+        {
+            return false;
+        }
+
+        var drop = new ChangingCommand("sh", "-c", s_dropLink, "zabbixdr", link, target)
+        {
+            User = Deployment.Topology.Postgres!.User,
+            Title = "a script that removes the link pg_wal",
+        };
+        await Changed.RunAsync(drop, cancellation).ConfigureAwait(false);
+        (_isUnlinked, _isRebuilt) = (true, false);
+        return true;
     }
 
     private async Task RequireIntactBackupAsync(string evidence, CancellationToken cancellation)
