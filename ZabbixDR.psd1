@@ -1,7 +1,7 @@
 @{
     RootModule             = 'ZabbixDR.dll'
     NestedModules          = @('ZabbixDR.Loader.dll')
-    ModuleVersion          = '1.2.0'
+    ModuleVersion          = '1.3.0'
     GUID                   = '06ee9788-cdd7-4a54-9bd5-59aa61e1aa9e'
     Author                 = 'The ZabbixDR developers'
     CompanyName            = 'ZabbixDR'
