@@ -38,6 +38,7 @@ public sealed partial class RootScriptsTests
         ["StartConfFence.cs"] = "run by the folder's owner",
         ["link-wal.sh"] = "run by the database's user",
         ["unlink-wal.sh"] = "run by the database's user",
+        ["drop-wal-link.sh"] = "run by the database's user",
         ["copy-old-wal.sh"] = "run by the database's user",
         ["repository-files.sh"] = "run by pgBackRest's user",
         ["known-host.sh"] = "run by pgBackRest's user",
