@@ -31,7 +31,7 @@ public static class WalLink
         return wal?.Kind == NodeFileKind.Link ? Warning(node.Name) : null;
     }
 
-    /// <summary>The warning before a rebuild that Patroni may fail at; null if it can remove the WAL.</summary>
+    /// <summary>The warning that Patroni cannot remove the folder behind the link; null if it can.</summary>
     public static async Task<string?> FindRemovalWarningAsync(
         DrTopology topology, INode node, CancellationToken cancellation) =>
         await FindUnremovableAsync(topology, node, cancellation).ConfigureAwait(false) is var (link, target)

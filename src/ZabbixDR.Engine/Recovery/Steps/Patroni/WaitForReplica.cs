@@ -45,7 +45,7 @@ internal sealed record WaitForReplica : NodeStep
         [
             "(PostgreSQL) SELECT received_tli, status FROM pg_stat_wal_receiver",
             "(Patroni, if it has diverged and cannot be rewound) POST /reinitialize",
-            "(if that fails because Patroni cannot remove the folder behind a linked pg_wal) rm pg_wal, and again",
+            "(if pg_wal links to a folder that Patroni cannot remove) delete that link, and POST /reinitialize again",
             $"(PostgreSQL on {primary.Name}, if pg_basebackup waits for one) CHECKPOINT",
             ArchiveBypass.Command,
         ],
