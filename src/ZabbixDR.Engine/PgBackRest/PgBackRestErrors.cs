@@ -1,6 +1,6 @@
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Info;
+using static ZabbixDR.Engine.PgBackRest.PgBackRestText;
 
 namespace ZabbixDR.Engine.PgBackRest;
 
@@ -8,9 +8,8 @@ namespace ZabbixDR.Engine.PgBackRest;
 /// The errors of pgBackRest. Its exit code is the error code (src/build/error/error.yaml). The code says which kind of
 /// call failed, but not why. So a clear message decides first, and the code otherwise.
 /// </summary>
-internal static partial class PgBackRestErrors
+internal static class PgBackRestErrors
 {
-    private const string KeyElement = "AWSAccessKeyId";
     private const string CheckConnection =
         "Check the repository host or object store, and the network connection from this node.";
     private const string FreeRepository =
@@ -251,8 +250,8 @@ internal static partial class PgBackRestErrors
     /// <error>pgBackRest found no primary.</error>
     private static DrException NotOnPrimary(string node, NodeCommand command, int code, string text) => DrException.Of(
         DrErrorKind.Precondition, node, Running(command), Back(code, text),
-        "pgBackRest finds no primary there: the leader has just changed, or PostgreSQL is not running. "
-            + "Retry the command: it looks up the leader again.");
+        "pgBackRest finds no primary there: PostgreSQL is not running, it is in recovery, or the primary has just "
+            + "changed. Retry the command: it looks up the primary again.");
 
     /// <error>pgBackRest rejects its configuration.</error>
     private static DrException ConfigurationRefused(string node, NodeCommand command, int code, string text) =>
@@ -352,72 +351,11 @@ internal static partial class PgBackRestErrors
             + "nothing. For TLS, set pgN-host-type and the certificates. Also check the firewall.",
     };
 
-    // ssh begins its warning of a changed key with a line of @.
-    private static bool IsOfHostKey(string text) => Has(text, "Host key verification failed") || Has(text, "@@@@");
-
-    private static bool IsNotGranted(string text) => Has(text, "tls protocol") && Has(text, "access denied");
-
-    /// <summary>
-    /// Whether files are missing that every repository has. Then its storage is missing, or another storage is mounted.
-    /// </summary>
-    public static bool IsGone(string text) =>
-        Has(text, "unable to load info file") || Has(text, "unable to open missing file");
-
-    // With a wrong passphrase, decryption mostly fails at the padding. If the padding fits by chance, the result is not
-    // a valid configuration file.
-    private static bool IsUndeciphered(string text) =>
-        Has(text, "CryptoError") || Has(text, "key/value found outside of section") || Has(text, "cipher header");
-
-    // pgBackRest reports these as CryptoError too (src/common/io/tls).
-    private static bool IsOfTls(string text) => Has(text, "CA certificate location")
-        || Has(text, "unable to verify certificate") || Has(text, "in certificate common name");
-
-    private static bool IsRefused(string text) =>
-        Has(text, "HTTP request failed with 401") || Has(text, "HTTP request failed with 403");
-
-    private static bool IsSilent(string text) =>
-        Has(text, "timeout after") || Has(text, "HostConnectError") || Has(text, "ServiceError");
-
-    private static bool Has(string text, string part) => text.Contains(part, StringComparison.OrdinalIgnoreCase);
-
-    // src/postgres/interface.c. Error 046 has other causes too.
-    private static bool IsOfPostgresVersion(string text) =>
-        Has(text, "unexpected control version") || Has(text, "unexpected WAL magic");
-
     private static string Running(NodeCommand command) =>
         $"Running {command.Name}{(command.User is null ? "" : $" as {command.User}")}";
 
     private static string Back(int code, string text) =>
         $"[{code:000}] {(text.Length > 0 ? Printable(text).TrimEnd().TrimEnd('.') : "no message")}";
-
-    /// <summary>
-    /// The text as <see cref="Legible"/>, and without the headers of HTTP, the undecrypted lines that pgBackRest
-    /// quotes after a wrong passphrase, and the access key that an object store repeats when it rejects a request
-    /// (Amazon S3 API reference, InvalidAccessKeyId).
-    /// </summary>
-    public static string Printable(string text)
-    {
-        var shown = Undeciphered().Replace(Headers().Replace(text, ""), "$1");
-        var hasKey = shown.Contains(KeyElement, StringComparison.Ordinal);
-        return Legible(hasKey ? RepeatedKey().Replace(shown, "$1(secret)") : shown);
-    }
-
-    /// <summary>The text without characters that break a terminal or a JSON reader.</summary>
-    public static string Legible(string text) => SafeText.Of(text).Replace('\uFFFD', '?');
-
-    // httpRequestError in src/common/io/http/request.c.
-    [GeneratedRegex(@"\*\*\* (Request|Response) Headers \*\*\*:(\s+[a-z0-9-]+: .*)*\s*")]
-    private static partial Regex Headers();
-
-    [GeneratedRegex($"(<{KeyElement}>)[^<]*")]
-    private static partial Regex RepeatedKey();
-
-    // pgBackRest's src/common/ini.c quotes the line. The next message begins on a new line with an error name or a
-    // hint.
-    [GeneratedRegex(
-        @"(key/value found outside of section at line [0-9]+): .*?(?=\n[A-Z][A-Za-z]+Error: |\nHINT: |$)",
-        RegexOptions.Singleline)]
-    private static partial Regex Undeciphered();
 
     private static string Named(int? repository) => repository is { } key ? $"repository {key}" : "the repository";
 }

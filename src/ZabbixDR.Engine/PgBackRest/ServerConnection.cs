@@ -45,11 +45,11 @@ internal sealed partial record ServerConnection(ServerEntry Server, string? Fail
             .FirstOrDefault(text => text.StartsWith(lead, StringComparison.Ordinal));
         return BackupConsole.ErrorIn(log) switch
         {
-            _ when warning is not null => new(server, PgBackRestErrors.Printable(warning[lead.Length..])),
+            _ when warning is not null => new(server, PgBackRestText.Printable(warning[lead.Length..])),
             var error when error.Contains(NoRepository, StringComparison.Ordinal) => new(server, null, IsPrimary: true),
             var error when error.StartsWith("primary database not found", StringComparison.Ordinal) =>
                 new(server, null),
-            var error => new(server, PgBackRestErrors.Printable(error)),
+            var error => new(server, PgBackRestText.Printable(error)),
         };
     }
 

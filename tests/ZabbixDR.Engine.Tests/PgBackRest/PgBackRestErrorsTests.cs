@@ -179,7 +179,7 @@ public sealed partial class PgBackRestErrorsTests
     [Fact]
     public void The_key_that_a_stores_refusal_repeats_is_not_shown() => Assert.Equal(
         "<Error><Code>InvalidAccessKeyId</Code><AWSAccessKeyId>(secret)</AWSAccessKeyId></Error>",
-        PgBackRestErrors.Printable(
+        PgBackRestText.Printable(
             "<Error><Code>InvalidAccessKeyId</Code><AWSAccessKeyId>AKIAIOSFODNN7EXAMPLE</AWSAccessKeyId></Error>"));
 
     [Fact]
@@ -190,7 +190,7 @@ public sealed partial class PgBackRestErrorsTests
         FormatError: key/value found outside of section at line 1
         HINT: has a stanza-create been performed?
         """,
-        PgBackRestErrors.Printable(
+        PgBackRestText.Printable(
             """
             unable to load info file '/r/backup.info' or '/r/backup.info.copy':
             FormatError: key/value found outside of section at line 1: \u0012*\uFFFD$m=? &/m?HINT: \u0001

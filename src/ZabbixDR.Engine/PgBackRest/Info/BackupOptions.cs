@@ -41,5 +41,5 @@ internal static class BackupOptions
         return Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(lines)))).ToLowerInvariant();
     }
 
-    private static string TextOf(JsonElement value) => PgBackRestErrors.Printable(value.ToString().ToLowerInvariant());
+    private static string TextOf(JsonElement value) => PgBackRestText.Printable(value.ToString().ToLowerInvariant());
 }

@@ -44,7 +44,7 @@ internal static class InfoReader
         }
         catch (JsonException)
         {
-            var legible = PgBackRestErrors.Legible(Encoding.UTF8.GetString(json));
+            var legible = PgBackRestText.Legible(Encoding.UTF8.GetString(json));
             return InfoDocument.Read(new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(legible)));
         }
     }

@@ -28,7 +28,7 @@ internal sealed class InfoText : JsonConverter<string>
             return recent;
         }
 
-        return slot = PgBackRestErrors.Printable(TextOf(ref reader));
+        return slot = PgBackRestText.Printable(TextOf(ref reader));
     }
 
     public override string ReadAsPropertyName(

@@ -92,7 +92,7 @@ internal sealed partial class BackupConsole
             LastWarning = _open.Text.Split('\n')[0].TrimEnd();
             _serverWarnings += ServerConnection.IsBrokenIn(LastWarning) ? $"{LastWarning}. " : "";
             _repositoryWarning = UnreadRepository().IsMatch(_open.Text) ? _open.Text : _repositoryWarning;
-            _messages?.Report(new OperationMessage(true, PgBackRestErrors.Printable(_open.Text)));
+            _messages?.Report(new OperationMessage(true, PgBackRestText.Printable(_open.Text)));
         }
         else if (_open is not null)
         {
@@ -139,7 +139,7 @@ internal sealed partial class BackupConsole
             _copyingSince = message.Time;
         }
 
-        _messages?.Report(new OperationMessage(false, PgBackRestErrors.Printable(message.Text)));
+        _messages?.Report(new OperationMessage(false, PgBackRestText.Printable(message.Text)));
         if (StatusOf(message.Text) is { } status)
         {
             _progress?.Report(status);

@@ -44,7 +44,7 @@ internal sealed partial record VerifyReport
             command,
             line =>
             {
-                lines.Add(PgBackRestErrors.Printable(line));
+                lines.Add(PgBackRestText.Printable(line));
                 console.Take(line);
             },
             cancellation).ConfigureAwait(false);

@@ -219,6 +219,6 @@ internal sealed record RepositoryFiles(INode Node, string? User, int Number, Sto
         DrErrorKind.InvalidData,
         Node.Name,
         $"Reading {name} back from repository {Number}",
-        $"it is missing, or its SHA-256 differs. {PgBackRestErrors.Printable(said)}",
+        $"it is missing, or its SHA-256 differs. {PgBackRestText.Printable(said)}",
         "Do not rely on this copy. Debug-DrDeployment checks the storage.");
 }

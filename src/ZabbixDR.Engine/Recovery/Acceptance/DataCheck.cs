@@ -34,7 +34,7 @@ internal sealed partial class DataCheck
     public DataCheck(IEnumerable<string> lines)
     {
         _parts = lines.Select(line => line.Split(' ', 2)).ToLookup(words => words[0], words => words[^1].Trim());
-        Errors = [.. _parts["failed"].Select(line => PgBackRestErrors.Printable(line.Split(' ', 2)[^1]))];
+        Errors = [.. _parts["failed"].Select(line => PgBackRestText.Printable(line.Split(' ', 2)[^1]))];
         Content = _parts["content"].LastOrDefault() is { } content ? ZabbixContent.Parse(content) : null;
         Damage = FindDamage();
     }
@@ -85,7 +85,7 @@ internal sealed partial class DataCheck
         found.RemoveAll(one => hasLostStatistics && one.IsOfQuery && one.Table != Statistics);
         var isCurable = found.TrueForAll(one => one.Index is not null || one.Table == Statistics);
         var repairs = found.SelectMany(one => one.Index is { } index ? [$"REINDEX INDEX {index}"] : s_renewStatistics);
-        var finding = PgBackRestErrors.Printable(NameList.Of(found.Select(one => $"{one}"), MostNamed));
+        var finding = PgBackRestText.Printable(NameList.Of(found.Select(one => $"{one}"), MostNamed));
         var files = found.Where(one => one.Index is null && one.Table != Statistics).Select(one => one.File);
         return found is [] ? null : new(finding, isCurable ? [.. repairs] : []) { Files = [.. files.OfType<string>()] };
     }

@@ -59,7 +59,7 @@ internal sealed record LastCommitCheck(WalArchive? Archive, int Timeline)
 
         if (lines.Select(line => line.Split(' ', 3)).LastOrDefault(one => one[0] == "unread") is [_, var name, var why])
         {
-            var unread = new UnreadableSegment(name, PgBackRestErrors.Printable(why.Trim()));
+            var unread = new UnreadableSegment(name, PgBackRestText.Printable(why.Trim()));
             return new($"{ended}, and {unread}", log.LastTransactionAt, null) { IsProven = unread.IsDamaged };
         }
 

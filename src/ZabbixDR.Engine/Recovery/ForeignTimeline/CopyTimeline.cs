@@ -79,7 +79,7 @@ internal sealed record CopyTimeline : UnitStep
         await ForgetAsync(cancellation).ConfigureAwait(false);
         if (!end.Succeeded)
         {
-            throw TimelineNotCopied(PgBackRestErrors.Printable(said));
+            throw TimelineNotCopied(PgBackRestText.Printable(said));
         }
     }
 

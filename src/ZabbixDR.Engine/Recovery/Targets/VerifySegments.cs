@@ -31,7 +31,7 @@ internal sealed class VerifySegments(DeploymentSession deployment, INode node, i
             if (result.Output.TrimEnd().Split('\n') is [.. var said, ['@', .. var name]])
             {
                 var error = said.SkipWhile(line => !line.Contains("ERROR: [", StringComparison.Ordinal)).ToList();
-                var reason = PgBackRestErrors.Printable(BackupConsole.ErrorIn(string.Join('\n', error)));
+                var reason = PgBackRestText.Printable(BackupConsole.ErrorIn(string.Join('\n', error)));
                 return new(name, error is [] ? UnreadableSegment.WrongContent : reason.ReplaceLineEndings(" "));
             }
         }

@@ -54,7 +54,7 @@ public sealed class BackupConsoleTests
 
         Assert.StartsWith("repo1: [FileMissingError] unable to load info file", error, StringComparison.Ordinal);
         Assert.EndsWith("backup set 20261217-181544F is not valid", error, StringComparison.Ordinal);
-        Assert.True(PgBackRestErrors.IsGone(error));
+        Assert.True(PgBackRestText.IsGone(error));
     }
 
     [Fact]

@@ -9,7 +9,7 @@ public sealed class VerifyReportTests
     public void Each_damaged_file_is_read_with_how_it_was_found()
     {
         var report = VerifyReport.Read(
-            Recording.Lines("2.55.1", "verify-damaged.log").Select(PgBackRestErrors.Printable));
+            Recording.Lines("2.55.1", "verify-damaged.log").Select(PgBackRestText.Printable));
 
         Assert.True(report.IsComplete);
         Assert.Equal(

@@ -195,5 +195,5 @@ internal sealed record DrillReport(DrillScript Script, CopyOutput Output, UnitRe
     };
 
     private static string Last(string text) =>
-        PgBackRestErrors.Printable(text.Length > LongestText ? text[^LongestText..] : text);
+        PgBackRestText.Printable(text.Length > LongestText ? text[^LongestText..] : text);
 }

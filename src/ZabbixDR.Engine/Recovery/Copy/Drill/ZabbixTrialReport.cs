@@ -69,7 +69,7 @@ internal sealed partial class ZabbixTrialReport(
             Id = Id,
             Node = script.Place.Node.Name,
             Status = status,
-            Finding = PgBackRestErrors.Printable(finding),
+            Finding = PgBackRestText.Printable(finding),
             Remediation = status is CheckStatus.Pass or CheckStatus.Skipped ? null : remedy,
         };
     }

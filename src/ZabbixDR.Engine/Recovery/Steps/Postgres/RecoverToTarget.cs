@@ -197,7 +197,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
         DrErrorKind.InvalidData,
         Node,
         What,
-        PgBackRestErrors.Printable($"{segment}{(segment.HasEndedRecovery ? EndedEarly : "")}"),
+        PgBackRestText.Printable($"{segment}{(segment.HasEndedRecovery ? EndedEarly : "")}"),
         "This data is not in use.").CausedBy(segment);
 
     private static string Describe(RecoveryLog log)

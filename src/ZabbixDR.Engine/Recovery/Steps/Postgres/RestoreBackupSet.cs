@@ -151,13 +151,13 @@ internal sealed record RestoreBackupSet : UnitStep
     private DrException RestoreFailed(UnitReading end, string said)
     {
         var exitCode = end.ExitCode is { } code ? $", exit code {code}" : "";
-        var error = PgBackRestErrors.Printable(said.Length > MostSaid ? said[^MostSaid..] : said);
+        var error = PgBackRestText.Printable(said.Length > MostSaid ? said[^MostSaid..] : said);
         return DrException.Of(
             DrErrorKind.Remote,
             Node,
             What,
             $"{end.State}{exitCode}: {error}",
-            PgBackRestErrors.IsGone(said)
+            PgBackRestText.IsGone(said)
                 ? "Files of the repository are missing. Check that its storage is mounted and complete. "
                     + "A resumed restore continues where it stopped."
                 : "A resumed restore continues where it stopped.").OfProgram(error);

@@ -124,7 +124,7 @@ internal sealed record TakeFullBackup : UnitStep, IBackupStep
             return StepState.NotDone(
                 warning is null
                     ? "it is running"
-                    : $"it is running, with a warning: {PgBackRestErrors.Printable(warning)}");
+                    : $"it is running, with a warning: {PgBackRestText.Printable(warning)}");
         }
 
         // The unit's files are deleted once the set is verified. After that, only the repository shows that the step is
@@ -182,7 +182,7 @@ internal sealed record TakeFullBackup : UnitStep, IBackupStep
     // would create one on the node's own disk.
     private async Task<DrException> ExplainAsync(UnitReading end, string said, CancellationToken cancellation)
     {
-        var (content, _) = PgBackRestErrors.IsGone(said)
+        var (content, _) = PgBackRestText.IsGone(said)
             ? await DrException.TryAsync(() => Deployment.PgBackRest.ReadAsync(Seen, Repository, cancellation))
                 .ConfigureAwait(false)
             : default;
@@ -222,7 +222,7 @@ internal sealed record TakeFullBackup : UnitStep, IBackupStep
         DrErrorKind.Remote,
         Node,
         What,
-        PgBackRestErrors.Printable(said),
+        PgBackRestText.Printable(said),
         "A clock is or was wrong, or that backup was taken in a time zone east of UTC. "
             + "Test-DrReadiness backup.label,node.clock shows how long backups will fail.");
 
@@ -240,7 +240,7 @@ internal sealed record TakeFullBackup : UnitStep, IBackupStep
             DrErrorKind.Remote,
             Node,
             What,
-            $"{end.State}{exitCode}: {PgBackRestErrors.Printable(said)}",
+            $"{end.State}{exitCode}: {PgBackRestText.Printable(said)}",
             (IsBeforeZabbix
                 ? $"Zabbix stays stopped. To upgrade without a backup: {RunCommands.Resume(Run).With("SkipBackup")}. "
                 : "The recovered data is in use. ")
