@@ -177,7 +177,8 @@ internal sealed record WaitForReplica : NodeStep
         diverged.Reset();
         var why = obstacle ?? "Patroni's log there shows why";
         var warning = _isUnlinked
-            ? $"Rebuilding {Node} again, without the link pg_wal: Patroni could not remove the folder behind it."
+            ? $"Rebuilding {Node} again, without the link pg_wal: {evidence}, and Patroni cannot remove the folder "
+                + "behind that link."
             : $"Rebuilding {Node}: {evidence}, and Patroni cannot rewind it ({why}). {ofLink}".Trim();
         messages?.Report(new OperationMessage(IsWarning: true, warning));
     }
