@@ -172,7 +172,7 @@ public sealed class InitializeStanza
     internal static string RemedyForOtherDatabase(PgBackRestStanza other, int version) =>
         "If the server replaces that database, as after a second attempt at pg_upgrade, run Initialize-PgBackRestStanza"
         + $" -Upgrade{(NeedsForce(other, version) ? " -Force" : "")} (pgbackrest stanza-upgrade), and take a full "
-        + "backup. The older backups then expire under the retention. If the stanza belongs to another cluster, use "
+        + "backup. The older backups then expire under the retention. If the stanza belongs to another database, use "
         + "another stanza or another repository path.";
 
     private void RequireFit(bool force)
@@ -223,8 +223,8 @@ public sealed class InitializeStanza
         Leader.Name,
         $"Comparing the stanza {stanza.Name} in repository {stanza.Repository} with the running server",
         $"the stanza is for PostgreSQL {stanza.PostgresVersion}, but the server's version is {_place.Version}",
-        "After a major upgrade, run Initialize-PgBackRestStanza -Upgrade on the upgraded cluster, "
-        + "then take a full backup. If there was no upgrade, the stanza belongs to another cluster.")
+        "After a major upgrade, run Initialize-PgBackRestStanza -Upgrade on the upgraded database, "
+        + "then take a full backup. If there was no upgrade, the stanza belongs to another database.")
         .Advising(RepairCmdlets.InitializeStanza);
 
     /// <error>After its creation, the stanza is not listed in every repository of the topology.</error>

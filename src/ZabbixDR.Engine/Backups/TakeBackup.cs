@@ -293,13 +293,13 @@ public sealed class TakeBackup
         }
     }
 
-    /// <error>The new backup set does not belong to the cluster's database.</error>
+    /// <error>The new backup set does not belong to the primary's database.</error>
     private DrException OtherDatabaseBackedUp(PgBackRestBackup backup) => DrException.Of(
         DrErrorKind.InvalidData,
         Node.Name,
         $"Backing up stanza {Stanza}",
         $"the set {backup.Label} belongs to the database {backup.SystemIdentifier}, "
-        + $"but the cluster's database is {_primary.SystemIdentifier}",
+        + $"but the primary's database is {_primary.SystemIdentifier}",
         "pgBackRest's pg1-path or pg1-port on the node points to another PostgreSQL server. "
         + "Correct it, then take another backup.");
 }

@@ -140,5 +140,5 @@ internal sealed class CopiesInRepository(DeploymentSession deployment, Repositor
         null,
         $"Looking for {path} in repository {repository.Number}",
         "there is no such copy",
-        "Get-DrConfigurationBackup and Get-EtcdSnapshot list the copies.");
+        "Get-DrConfigurationBackup lists the copies of archives. On a cluster, Get-EtcdSnapshot lists the snapshots.");
 }

@@ -140,8 +140,8 @@ internal sealed partial record RecoveryLog
     public string? WhyPerhapsEarly(RecoveryTarget target) =>
         target.AsTime is { } time && Stop?.Split(", time ") is [_, var text] && Time(text) is { } next
             && next - time > s_usual
-            ? $"It stopped before a commit at {next.UtcDateTime:u}. If the cluster was in use between the target and "
-                + "that time, a clock was briefly ahead, and commits are missing. Find-PgRecoveryTarget -All "
+            ? $"It stopped before a commit at {next.UtcDateTime:u}. If the database was in use between the target "
+                + "and that time, a clock was briefly ahead, and commits are missing. Find-PgRecoveryTarget -All "
                 + "shows them. In that case, use -TargetLsn."
             : null;
 

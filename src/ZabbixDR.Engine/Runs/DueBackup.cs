@@ -8,5 +8,5 @@ internal sealed record DueBackup(string Run, int Repository, int Timeline)
 {
     public string Finding =>
         $"run {Run} ended without its full backup, and repository {Repository} has none of timeline {Timeline} or "
-        + "later. A recovery or a new standby needs one of the current timeline";
+        + "later. The next restore needs one of the current timeline";
 }

@@ -7,7 +7,7 @@ public sealed record DrNode
     /// <summary>The name in the topology.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The site in the topology.</summary>
+    /// <summary>The site in the topology; empty for a single server.</summary>
     public required string Site { get; init; }
 
     /// <summary>The roles in the topology.</summary>

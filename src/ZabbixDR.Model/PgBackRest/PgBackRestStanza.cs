@@ -9,7 +9,7 @@ public sealed record PgBackRestStanza
     /// <summary>The number of the repository.</summary>
     public required int Repository { get; init; }
 
-    /// <summary>The system identifier of its PostgreSQL cluster.</summary>
+    /// <summary>The system identifier of its database.</summary>
     public required string SystemIdentifier { get; init; }
 
     /// <summary>The major version of PostgreSQL.</summary>

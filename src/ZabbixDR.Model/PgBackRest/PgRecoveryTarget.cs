@@ -1,6 +1,6 @@
 namespace ZabbixDR;
 
-/// <summary>Whether the cluster can be restored to a target.</summary>
+/// <summary>Whether the database can be restored to a target.</summary>
 [TypeData(SerializationDepth = 3)]
 public sealed partial record PgRecoveryTarget
 {

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace ZabbixDR;
 
 /// <summary>
-/// A time range without a gap: the cluster can be restored to any time in it. It consists of backup sets and the WAL
+/// A time range without a gap: the database can be restored to any time in it. It consists of backup sets and the WAL
 /// that follows them, along one path through the timelines. Times are in UTC.
 /// </summary>
 [TypeData(nameof(From), nameof(UpperEdge), nameof(Timeline), nameof(Branch), nameof(Sets), SerializationDepth = 3)]
@@ -22,12 +22,12 @@ public sealed record PgRecoveryWindow
     public int Timeline => Timelines[^1];
 
     /// <summary>
-    /// How <see cref="Timeline"/> relates to the cluster. Without -TargetTimeline, a recovery follows only the current
+    /// How <see cref="Timeline"/> relates to the database. Without -TargetTimeline, a recovery follows only the current
     /// one.
     /// </summary>
     public required PgTimelineBranch Branch { get; init; }
 
-    /// <summary>True if the cluster is on this timeline, and no WAL is missing up to now.</summary>
+    /// <summary>True if the database is on this timeline, and no WAL is missing up to now.</summary>
     public required bool IsCurrent { get; init; }
 
     /// <summary>

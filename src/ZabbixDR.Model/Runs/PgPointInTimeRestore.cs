@@ -25,8 +25,8 @@ public sealed record PgPointInTimeRestore : DrRun
     public required string Set { get; init; }
 
     /// <summary>
-    /// The timeline of the cluster. The recovery began a new one, and Patroni began another one when it promoted the
-    /// server.
+    /// The timeline of the database. The recovery began a new one. On a cluster, Patroni began another one when it
+    /// promoted the server.
     /// </summary>
     public required int Timeline { get; init; }
 

@@ -28,7 +28,7 @@ public sealed record DrStatus
     /// <summary>The members of etcd.</summary>
     public IReadOnlyList<EtcdEndpoint> Etcd { get => field.Listed(); init; } = [];
 
-    /// <summary>The Patroni cluster.</summary>
+    /// <summary>The Patroni cluster; null for a single server.</summary>
     public PatroniCluster? Patroni { get; init; }
 
     /// <summary>

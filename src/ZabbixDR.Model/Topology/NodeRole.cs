@@ -5,13 +5,13 @@ namespace ZabbixDR;
 /// </summary>
 public enum NodeRole
 {
-    /// <summary>Runs PostgreSQL under Patroni, and pgBackRest.</summary>
+    /// <summary>Runs PostgreSQL and pgBackRest. On a cluster, Patroni manages PostgreSQL.</summary>
     Postgres,
 
     /// <summary>Runs a member of the etcd cluster in which Patroni stores its state.</summary>
     Etcd,
 
-    /// <summary>Runs a Zabbix server, as a node of the high-availability cluster.</summary>
+    /// <summary>Runs a Zabbix server, alone or as a node of Zabbix's high-availability cluster.</summary>
     ZabbixServer,
 
     /// <summary>Runs the Zabbix web frontend.</summary>
@@ -20,7 +20,7 @@ public enum NodeRole
     /// <summary>Runs a Zabbix proxy.</summary>
     Proxy,
 
-    /// <summary>Stores a pgBackRest repository, and runs no other part of the cluster.</summary>
+    /// <summary>Stores a pgBackRest repository, and runs no other part of the deployment.</summary>
     Repository,
 
     /// <summary>Has free space for restore drills.</summary>

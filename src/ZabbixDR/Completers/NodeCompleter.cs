@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Topology;
+
 namespace ZabbixDR.Completers;
 
 /// <summary>Completes the names of the nodes in the topology.</summary>
@@ -10,5 +12,6 @@ public class NodeCompleter : NameCompleter
     protected sealed override IEnumerable<(string Name, string Tip)> Choices(DrTopology? topology) =>
         from node in topology?.Nodes ?? []
         where Role is not { } role || node.Roles.Contains(role)
-        select (node.Name, $"{node.Name}: site {node.Site}, {node.Address}");
+        let site = topology!.Layout().HasSites ? $"site {node.Site}, " : ""
+        select (node.Name, $"{node.Name}: {site}{node.Address}");
 }

@@ -106,7 +106,7 @@ internal static class WindowsSection
             PgTimelineBranch.EarlierDatabase =>
                 (Tone.Plain, "An earlier database: only its own version of PostgreSQL can recover it."),
             PgTimelineBranch.Stray => (Tone.Warning, "Not in the history of the database."),
-            _ => (Tone.Unknown, "It is not known whether the cluster is on this timeline."),
+            _ => (Tone.Unknown, "It is not known whether the database is on this timeline."),
         };
         var sets = string.Join(", ", window.Sets);
         var end = window.IsPastRetention

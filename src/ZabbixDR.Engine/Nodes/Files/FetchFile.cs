@@ -84,7 +84,7 @@ internal static class FetchFile
         node,
         $"Fetching {path}",
         "there is no such file",
-        "Get-EtcdSnapshot and Get-DrConfigurationBackup list the copies on the nodes.");
+        "Get-DrConfigurationBackup lists the copies of archives. On a cluster, Get-EtcdSnapshot lists the snapshots.");
 
     /// <error>A fetched file does not match the SHA-256 of the file on the node.</error>
     private static DrException CopyWrong(string node, string path, string expected, string found) => DrException.Of(

@@ -55,8 +55,8 @@ internal sealed class DeploymentDrift(DeploymentState state)
             yield return new(
                 Sides.Backup, Agreement.SystemIdentifier, running?.Name, set.Label, database, set.SystemIdentifier)
             {
-                Finding = $"the set belongs to the database {set.SystemIdentifier}, but the cluster's is {database}",
-                Remedy = "Name a set of this cluster with -BackupSet (see SystemIdentifier in Get-PgBackRestBackup).",
+                Finding = $"the set belongs to the database {set.SystemIdentifier}, but the deployment's is {database}",
+                Remedy = "Name a matching set with -BackupSet (see SystemIdentifier in Get-PgBackRestBackup).",
             };
         }
 

@@ -22,11 +22,11 @@ internal static class DriftErrors
         differences.DistinctBy(one => (one.Node, one.Name)).GroupBy(one => one.Finding, one => one.Node)
             .Select(same => same.Contains(null) ? same.Key : $"{string.Join(", ", same)}: {same.Key}"));
 
-    /// <error>The backup set belongs to a different database than the cluster's.</error>
+    /// <error>The backup set belongs to a different database than the deployment's.</error>
     private static DrException OtherDatabase(Difference difference) => DrException.Refusal(
         DrErrorKind.InvalidData,
         difference.Node ?? "Patroni's keys",
-        $"Comparing the backup set {difference.Name} with the cluster",
+        $"Comparing the backup set {difference.Name} with the database",
         difference.Finding,
         difference.Remedy);
 
@@ -38,7 +38,7 @@ internal static class DriftErrors
         Findings(broken),
         string.Join(' ', broken.Select(one => one.Remedy).Distinct()));
 
-    /// <error>The configuration archive contradicts the topology file or the running cluster.</error>
+    /// <error>The configuration archive contradicts the topology file or the running deployment.</error>
     private static DrException ConfigurationArchiveDiffers(Descriptions all, List<Difference> broken)
     {
         var nodes = all.Archived.Where(node => broken.Exists(one => one.Node == node.Name)).ToList();
@@ -83,7 +83,8 @@ internal static class DriftErrors
                 ? "Edit any remaining differences by hand, such as an option that the topology file does not have."
                 : "Edit or replace these files on the hosts, so that they have the current values.",
             broken.Exists(one => one.Breaks(Agreement.Version))
-                ? "If Patroni has a config_dir, create one for the new version, with the files from the old one."
+                ? "On a cluster whose Patroni has a config_dir, create one for the new version, with the files from "
+                    + "the old one."
                 : null,
             "Run this command again. It keeps the files that you have corrected.",
         ];

@@ -75,27 +75,27 @@ internal sealed record ArchivedTimeline(int Number, int Repository, string Archi
         }
     }
 
-    /// <error>Several servers accept writes, so the cluster's timeline is unknown.</error>
+    /// <error>Several servers accept writes, so the database's timeline is unknown.</error>
     private static DrException PrimariesDisagree(string why) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
-        "Looking for the cluster's timeline",
+        "Looking for the database's timeline",
         why,
         "Stop Patroni on all but the right one first.");
 
-    /// <error>The cluster needs the timeline that should be removed.</error>
+    /// <error>The database needs the timeline that should be removed.</error>
     private static DrException TimelineInUse(string node, int number, string found) => DrException.Refusal(
         DrErrorKind.Precondition,
         node,
         $"Removing timeline {number}",
         $"{found}: its recovery needs timeline {number}",
-        "Only a timeline newer than the cluster's can be divergent.");
+        "Only a timeline newer than the database's can be divergent.");
 
-    /// <error>Nothing shows that the timeline is divergent. It may be the cluster's own.</error>
+    /// <error>Nothing shows that the timeline is divergent. It may be the database's own.</error>
     private static DrException TimelineNotProvenForeign(string why, int number) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         $"Removing timeline {number}",
-        $"no server has data that contradicts it, so it may be the cluster's own ({why})",
+        $"no server has data that contradicts it, so it may be the database's own ({why})",
         "Start the server that was most recently the primary, and check Get-DrScenario.");
 }

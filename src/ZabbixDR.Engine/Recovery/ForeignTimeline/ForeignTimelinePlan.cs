@@ -203,16 +203,16 @@ public static class ForeignTimelinePlan
         DrErrorKind.Precondition,
         null,
         Tried,
-        $"repository {repository} has the archive of another database, whose timelines are not the cluster's",
+        $"repository {repository} has the archive of another database, whose timelines are unrelated to this one's",
         "After a major upgrade, run Initialize-PgBackRestStanza -Upgrade and take a full backup.")
         .Advising(RepairCmdlets.InitializeStanza);
 
-    /// <error>The cluster's timeline is unknown, so -Timeline must name the divergent one.</error>
+    /// <error>The database's timeline is unknown, so -Timeline must name the divergent one.</error>
     private static DrException TimelineUnknown(string why) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         Tried,
-        $"the cluster's timeline is not known: {why}",
+        $"the database's timeline is not known: {why}",
         "Name the divergent timeline with -Timeline. PostgreSQL's log on the right server names it: "
             + "'requested timeline N is not a child of this server's history'.");
 }

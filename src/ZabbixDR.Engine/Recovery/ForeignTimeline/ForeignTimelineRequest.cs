@@ -18,11 +18,11 @@ public sealed record ForeignTimelineRequest(IReadOnlyList<int> Timelines) : Reco
 
     internal override IEnumerable<string> ToDo(DrPlan plan) =>
         from copy in plan.Steps.OfType<CopyTimeline>().DistinctBy(step => step.Timeline)
-        select $"What was committed on timeline {Convert.ToInt32(copy.Timeline, 16)} is not in the cluster. "
+        select $"What was committed on timeline {Convert.ToInt32(copy.Timeline, 16)} is not in the database. "
             + $"Re-enter any of it that you need. Its archived WAL is in {copy.To} on {copy.Node}.";
 
     internal override PlanOutline Outline(DrPlan plan) =>
-        new("the cluster's own timelines and backups", PlanOutline.NoDowntime, "only by hand, from the copy")
+        new("the database's own timelines and backups", PlanOutline.NoDowntime, "only by hand, from the copy")
         {
             Phases =
             [

@@ -22,7 +22,7 @@ internal sealed record RemoveTimeline : NodeStep
             Node = node.Name,
             What = $"Remove timeline {timeline.Number} from repository {timeline.Repository}",
             Why = "A server that starts would look for this timeline, and fail. "
-                + "The next timeline of the cluster gets the same number, and its WAL could not be archived beside it.",
+                + "The database's next timeline gets the same number, and its WAL could not be archived beside it.",
             Commands =
             [
                 $"{program} --recurse repo-rm {timeline.Archive}/{timeline.Digits}…",

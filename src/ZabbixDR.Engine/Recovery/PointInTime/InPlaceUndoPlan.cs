@@ -51,7 +51,7 @@ internal static class InPlaceUndoPlan
                 target,
                 undone.Plan.Id,
                 "Stop the units that the run started",
-                "A restore that is still running would write into the data of the new replica.",
+                "A restore that is still running would write into the emptied data directory.",
                 restore.Id,
                 StandaloneServer.Step),
             EmptyDataDirectory.Plan(target, restore.Data, restore.User, run: undone.Plan.Id) with
@@ -75,7 +75,7 @@ internal static class InPlaceUndoPlan
         DrErrorKind.Precondition,
         undone.Plan.Step<RestoreBackupSet>().Node,
         $"Planning the undo of run {undone.Plan.Id}",
-        "the old data there is overwritten or unreachable, and no standby has it",
+        "the old data there is overwritten or unreachable, and no other server has it",
         "Get-DrScenario shows the next step. To return to the latest state, "
             + "run Restore-PgPointInTime -Latest afterwards.");
 }

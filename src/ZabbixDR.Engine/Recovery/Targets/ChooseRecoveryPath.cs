@@ -40,7 +40,7 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
     public static RecoveryVerdict NotAssigned(uint next) => RecoveryVerdict.Refused(
         $"the primary has not assigned this transaction ID yet; the next one is {next}",
         "Check the number: Find-PgRecoveryTarget lists transactions and what they changed. "
-            + "For a transaction on a timeline that the cluster has left, add -TargetTimeline.");
+            + "For a transaction on a timeline that the database has left, add -TargetTimeline.");
 
     /// <summary>The verdict for a transaction or a restore point that the WAL does not contain.</summary>
     public RecoveryVerdict NotInWal() => OrKeptEnd(windows.Refused(

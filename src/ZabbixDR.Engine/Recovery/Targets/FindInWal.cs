@@ -45,7 +45,7 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
         if (failure is not null)
         {
             throw found is null ? failure : failure.With(
-                "This segment is on a timeline that the cluster has left. The current one has the target: "
+                "This segment is on a timeline that the database has left. The current one has the target: "
                 + $"-TargetTimeline {found.Timeline} skips the search of the others.");
         }
 
@@ -56,7 +56,7 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
                 : "a restore point with that name";
             var both = found is null ? "" : $", and so has the current timeline {found.Timeline}";
             return RecoveryVerdict.Ambiguous(
-                $"timeline {other.Timeline}, which the cluster has left, has {what}{both}",
+                $"timeline {other.Timeline}, which the database has left, has {what}{both}",
                 "Specify the timeline that you mean with -TargetTimeline.");
         }
 

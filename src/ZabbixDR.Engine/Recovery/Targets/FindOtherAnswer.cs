@@ -76,7 +76,7 @@ internal sealed class FindOtherAnswer(
             .Select(span => span.Window.Timeline).Distinct().ToList();
         return others.Count == 0 ? null : RecoveryVerdict.Ambiguous(
             $"the position {lsn} exists twice: on the current timeline {own.Window.Timeline}, and on timeline "
-                + $"{string.Join(" and ", others)}, which the cluster has left",
+                + $"{string.Join(" and ", others)}, which the database has left",
             "Specify the timeline that you mean with -TargetTimeline.");
     }
 

@@ -49,12 +49,12 @@ internal sealed class VerifyPath(
         {
             return RecoveryVerdict.Ambiguous(
                 $"the timelines {chosen.Timeline} and {left.Timeline} both reach this time",
-                $"For the cluster's latest timeline, add -TargetTimeline {chosen.Timeline}. For the one that a "
-                + $"recovery or a failover abandoned, add -TargetTimeline {left.Timeline}.");
+                $"For the database's latest timeline, add -TargetTimeline {chosen.Timeline}. For the one that a "
+                + $"recovery or a promotion abandoned, add -TargetTimeline {left.Timeline}.");
         }
 
         return !isUndone ? FindUndonePeriod(chosen, own, time) : RecoveryVerdict.Ambiguous(
-            $"the original data of {TargetTime.Text(time)} is no longer archived: the cluster was rolled back to "
+            $"the original data of {TargetTime.Text(time)} is no longer archived: the database was rolled back to "
                 + $"{chosen.Set.Label} since, and timeline {chosen.Timeline} has the data of "
                 + $"{TargetTime.Text(chosen.Set.StoppedAt)} for that time",
             $"To recover to the data of the current timeline, add -TargetTimeline {chosen.Timeline}.");

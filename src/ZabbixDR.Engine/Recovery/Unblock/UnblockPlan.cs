@@ -125,7 +125,7 @@ public static class UnblockPlan
             ? recovery.CleanUp(data, node, run)
             : [];
         var why = rules.Leads(block)
-            ? "No server accepts writes, and this one is to become the leader."
+            ? "No server accepts writes, and this one is to become the primary."
             : "Its run has ended.";
         return [.. cleanUp, UnfenceUnit.Plan(node, block.Unit, why)];
     }
@@ -146,7 +146,7 @@ public static class UnblockPlan
         string.Join("; ", reasons),
         "Get-DrScenario shows the next command.");
 
-    /// <error>-Force chooses which server becomes the leader, so it needs exactly one node.</error>
+    /// <error>-Force chooses which server becomes the primary, so it needs exactly one node.</error>
     private static DrException ForceNeedsNode() => DrException.Of(
-        DrErrorKind.InvalidInput, null, Tried, "-Force chooses the new leader", "Name that server with -Node.");
+        DrErrorKind.InvalidInput, null, Tried, "-Force chooses the new primary", "Name that server with -Node.");
 }

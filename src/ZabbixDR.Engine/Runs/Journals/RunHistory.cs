@@ -99,7 +99,7 @@ internal sealed class RunHistory
     public IReadOnlyList<string> EarlierFailures =>
     [
         .. StepsLeft.Where(step => StatusOf(step) == DrStepStatus.Incomplete)
-            .Select(step => $"Earlier in this run, on {step.Node ?? "the cluster"}: {Last(step)!.Detail}."),
+            .Select(step => $"Earlier in this run, on {step.Node ?? "the deployment"}: {Last(step)!.Detail}."),
     ];
 
     /// <summary>What the run, as far as it has come, leaves for the user to do.</summary>

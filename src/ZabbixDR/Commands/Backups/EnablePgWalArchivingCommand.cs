@@ -12,24 +12,24 @@ namespace ZabbixDR.Commands.Backups;
 /// <para>Use it after Initialize-PgBackRestStanza. It compares the current settings with what the stanza in the
 /// topology needs, and changes only what differs. An equivalent command that is written differently is left unchanged.
 /// If nothing differs, it does not prompt and changes nothing.</para>
-/// <para>In Patroni's dynamic configuration it sets archive_mode, archive_command, archive_timeout, restore_command,
-/// wal_level, and the replica methods pgbackrest and basebackup. restore_command always gets a timeout, so that a dead
-/// repository does not block a promotion. Before PostgreSQL 14, Patroni restarts the standbys for it. With several
-/// repositories, archive_command skips one that hangs, so that the others still get their WAL.</para>
-/// <para>It reads every node first. It changes nothing if a node does not answer, or if a node has settings that
-/// override these: in patroni.yml, or from ALTER SYSTEM (both ArchivingUnprepared). The error lists them, and says how
-/// to remove them. It also changes nothing if the stanza does not exist (RepositoryUnready), or if the primary has an
-/// archive_library (ArchivingOverridden).</para>
-/// <para>Archiving that patroni.yml already sets up for this stanza is accepted. A warning names a bootstrap or replica
-/// method there that should be corrected, and a list of replica methods without pgbackrest. The command never edits
-/// that file.</para>
+/// <para>On a cluster, it sets archive_mode, archive_command, archive_timeout, restore_command, wal_level, and the
+/// replica methods pgbackrest and basebackup in Patroni's dynamic configuration. restore_command always gets a timeout,
+/// so that a dead repository does not block a promotion. Before PostgreSQL 14, Patroni restarts the standbys for it.
+/// With several repositories, archive_command skips one that hangs, so that the others still get their WAL.</para>
+/// <para>It reads every node first. It changes nothing if a node does not answer, or if a node of a cluster has
+/// settings that override these: in patroni.yml, or from ALTER SYSTEM (both ArchivingUnprepared). The error lists them,
+/// and says how to remove them. It also changes nothing if the stanza does not exist (RepositoryUnready), or if the
+/// primary has an archive_library (ArchivingOverridden).</para>
+/// <para>On a cluster, archiving that patroni.yml already sets up for this stanza is accepted. A warning names a
+/// bootstrap or replica method there that should be corrected, and a list of replica methods without pgbackrest. The
+/// command never edits that file.</para>
 /// <para>On a single server, it sets archive_mode, archive_command, archive_timeout and wal_level with ALTER SYSTEM. If
 /// the data has no checksums, it also turns wal_log_hints on, so that an undo need not restore Zabbix's history.
 /// -Restart first verifies that PostgreSQL can read its configuration, and then restarts its unit.</para>
 /// <para>If it fails later, run the command again: it continues from there.</para>
 /// <para>archive_mode takes effect only after a restart of PostgreSQL. Without -Restart, a warning names the nodes that
-/// need one. With -Restart, Patroni restarts them one at a time, replicas first, and the command waits for each. The
-/// leader comes last, which interrupts writes briefly. With -Switchover, a standby takes over the leader role
+/// need one. On a cluster with -Restart, Patroni restarts them one at a time, replicas first, and the command waits for
+/// each. The leader comes last, which interrupts writes briefly. With -Switchover, a standby takes over the leader role
 /// first.</para>
 /// </remarks>
 /// <example>
@@ -38,7 +38,7 @@ namespace ZabbixDR.Commands.Backups;
 /// </example>
 /// <example>
 /// <code>Enable-PgWalArchiving -Restart -Switchover</code>
-/// <para>Turns archiving on, restarts the replicas, switches over, and restarts the former leader.</para>
+/// <para>On a cluster, turns archiving on, restarts the replicas, switches over, and restarts the former leader.</para>
 /// </example>
 /// <seealso cref="InitializePgBackRestStanzaCommand"/>
 /// <seealso cref="GetPgArchiverStatusCommand"/>
@@ -47,11 +47,13 @@ namespace ZabbixDR.Commands.Backups;
 [OutputType(typeof(PgWalArchiving))]
 public sealed class EnablePgWalArchivingCommand : DeploymentCmdlet
 {
-    /// <summary>Restarts PostgreSQL, one member at a time, where a restart is pending.</summary>
+    /// <summary>Restarts PostgreSQL where a restart is pending; on a cluster, one member at a time.</summary>
     [Parameter]
     public SwitchParameter Restart { get; set; }
 
-    /// <summary>Switches over to a restarted standby before the leader restarts. Implies -Restart.</summary>
+    /// <summary>
+    /// On a cluster, switches over to a restarted standby before the leader restarts. Implies -Restart.
+    /// </summary>
     [Parameter]
     public SwitchParameter Switchover { get; set; }
 

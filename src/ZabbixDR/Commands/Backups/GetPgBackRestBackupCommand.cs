@@ -11,7 +11,7 @@ namespace ZabbixDR.Commands.Backups;
 
 /// <summary>Gets the backup sets in the repositories, newest first.</summary>
 /// <remarks>
-/// <para>It asks pgBackRest on the leader. If it finds no leader, it asks the first node with role postgres or
+/// <para>It asks pgBackRest on the primary. If it finds no primary, it asks the first node with role postgres or
 /// repository that answers. Source names the node.</para>
 /// <para>For a set that is kept beyond the retention, KeepReason says why, and KeptUntil says until when.</para>
 /// <para>A repository that cannot be read, or that does not contain the stanza, is an error and never an empty

@@ -7,7 +7,7 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Backups;
 
-/// <summary>Takes a backup of the PostgreSQL cluster and verifies it.</summary>
+/// <summary>Takes a backup of the PostgreSQL database and verifies it.</summary>
 /// <remarks>
 /// <para>Use it for scheduled backups and before risky changes. It finds the primary by asking PostgreSQL itself, runs
 /// pgBackRest there as the database user, and shows the progress. If the topology names a host for the repository,

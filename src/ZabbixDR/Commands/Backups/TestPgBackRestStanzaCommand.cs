@@ -6,7 +6,7 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Backups;
 
-/// <summary>Tests whether every repository contains the stanza of this cluster and its latest WAL.</summary>
+/// <summary>Tests whether every repository contains the stanza of this database and its latest WAL.</summary>
 /// <remarks>
 /// <para>Use it before a backup, or after one that failed. On the current primary it checks everything that
 /// <c>pgbackrest check</c> needs, and changes nothing: the repository is mounted, pg1-path and pg1-port point to the

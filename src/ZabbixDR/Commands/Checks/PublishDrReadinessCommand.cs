@@ -15,10 +15,10 @@ namespace ZabbixDR.Commands.Checks;
 /// </remarks>
 /// <example>
 /// <code>
-/// Save-EtcdSnapshot
+/// Backup-DrConfiguration
 /// Publish-DrReadiness
 /// </code>
-/// <para>Saves a snapshot, and publishes the new results for the pipeline.</para>
+/// <para>Backs up the configuration, and publishes the new results for the pipeline.</para>
 /// </example>
 /// <seealso cref="TestDrReadinessCommand"/>
 /// <seealso cref="Schedules.InstallDrScheduleCommand"/>

@@ -11,8 +11,8 @@ namespace ZabbixDR.Commands.Checks;
 /// <remarks>
 /// <para>Run it every day, for example from your monitoring. It runs all checks at the same time and changes nothing.
 /// Each check returns an object with a stable id, the expected and the actual value, and what to do. The recovery.*
-/// checks create the plans of Restore-PgPointInTime, Restore-EtcdSnapshot and Invoke-DrFailover: anything that these
-/// commands would refuse is a Fail here.</para>
+/// checks create the plans of Restore-PgPointInTime, and on a cluster of Restore-EtcdSnapshot and Invoke-DrFailover:
+/// anything that these commands would refuse is a Fail here.</para>
 /// <para>The deployment is ready if no result is Fail or Error, and no Warn counts as a failure. By default, a Warn
 /// about a backup job or about failsafe mode counts as a failure. Finding gives the reason:</para>
 /// <list type="bullet">

@@ -9,10 +9,11 @@ namespace ZabbixDR.Commands.Checks;
 /// <summary>Compares the topology file with the real deployment.</summary>
 /// <remarks>
 /// <para>Use it after you write or change the topology file. On every node it checks which of the services run, what
-/// patroni.yml and pgbackrest.conf say, and the version of the data directory. It also asks Patroni and etcd for their
-/// members.</para>
-/// <para>It tries each login: to PostgreSQL, to Patroni's REST API, to etcd with the role root, and to the frontends if
-/// the file has an API token. It compares the repository's secrets with those on the nodes.</para>
+/// pgbackrest.conf says, and the version of the data directory. On a cluster, it also reads patroni.yml, and asks
+/// Patroni and etcd for their members.</para>
+/// <para>It tries each login: to PostgreSQL, to the frontends if the file has an API token, and on a cluster to
+/// Patroni's REST API and to etcd with the role root. It compares the repository's secrets with those on the
+/// nodes.</para>
 /// <para>The command returns one object for each fact. Its id is the key in the file. It has the expected and the
 /// actual value. A node that cannot be reached is one Error; the results of the other nodes are complete. The command
 /// changes nothing and shows no password.</para>

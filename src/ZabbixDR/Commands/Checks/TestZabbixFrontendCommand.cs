@@ -18,7 +18,7 @@ namespace ZabbixDR.Commands.Checks;
 /// </remarks>
 /// <example>
 /// <code>Test-ZabbixFrontend</code>
-/// <para>Tests the frontends of all sites with the API token of the topology.</para>
+/// <para>Tests all frontends of the topology with its API token.</para>
 /// </example>
 /// <example>
 /// <code>Test-ZabbixFrontend https://10.2.0.100 -Credential (Get-Credential)</code>
@@ -30,7 +30,7 @@ namespace ZabbixDR.Commands.Checks;
 [OutputType(typeof(ZabbixFrontend))]
 public sealed class TestZabbixFrontendCommand : DeploymentCmdlet
 {
-    /// <summary>URLs of frontends, such as https://10.1.0.100/zabbix. Default: those of all sites.</summary>
+    /// <summary>URLs of frontends, such as https://10.1.0.100/zabbix. Default: all in the topology.</summary>
     [Parameter(Position = 0)]
     [ValidateNotNullOrEmpty]
     public Uri[]? Uri { get; set; }

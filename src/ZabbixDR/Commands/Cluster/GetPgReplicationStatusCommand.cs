@@ -6,7 +6,7 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Cluster;
 
-/// <summary>Gets the standbys of the primary and how far each one is behind.</summary>
+/// <summary>Gets the standbys of a cluster's primary and how far each one is behind.</summary>
 /// <remarks>
 /// <para>It returns one object for each standby, with pg_stat_replication of the primary, the replication slot and the
 /// WAL that it keeps, and pg_stat_wal_receiver of the standby. FlushLagBytes is what you would lose if the primary were

@@ -10,7 +10,8 @@ using ZabbixDR.Pipeline.Parameters;
 namespace ZabbixDR.Commands.Configuration;
 
 /// <summary>
-/// Compares the configuration files of the nodes with an archive, or a node with its peer at the other site.
+/// Compares the configuration files of the nodes with an archive, or on a cluster with each node's peer at the other
+/// site.
 /// </summary>
 /// <remarks>
 /// <para>It returns one object for each path that differs, and nothing if there are no differences. Changed: the
@@ -20,8 +21,9 @@ namespace ZabbixDR.Commands.Configuration;
 /// content of changed text files up to 256 KiB. Difference shows their lines as a unified diff.</para>
 /// <para>Secrets are masked: in Difference, ******** replaces everything after words such as password, key or token.
 /// For private keys and files that are named after a secret, no line is shown.</para>
-/// <para>With -Twin, each node is compared with the node at the other site that has the same roles, which takes the
-/// place of the archive. Their own names and addresses are ignored. Expect differences in certificates and keys.</para>
+/// <para>With -Twin, each node of a cluster is compared with the node at the other site that has the same roles, which
+/// takes the place of the archive. Their own names and addresses are ignored. Expect differences in certificates and
+/// keys.</para>
 /// <para>Pipe the result to Restore-DrConfiguration to put the archived files back.</para>
 /// </remarks>
 /// <example>
@@ -46,7 +48,7 @@ namespace ZabbixDR.Commands.Configuration;
 /// </example>
 /// <example>
 /// <code>Compare-DrConfiguration -Twin</code>
-/// <para>Shows whether both sites are configured alike.</para>
+/// <para>Shows whether both sites of a cluster are configured alike.</para>
 /// </example>
 /// <example>
 /// <code>
@@ -97,7 +99,7 @@ public sealed class CompareDrConfigurationCommand : ArchiveCmdlet
     [Parameter(ParameterSetName = "Archive")]
     public SwitchParameter OtherFile { get; set; }
 
-    /// <summary>Compares each node with its peer at the other site, instead of an archive.</summary>
+    /// <summary>On a cluster, compares each node with its peer at the other site, instead of an archive.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Twin")]
     public SwitchParameter Twin { get; set; }
 

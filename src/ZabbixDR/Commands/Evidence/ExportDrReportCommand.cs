@@ -7,7 +7,7 @@ namespace ZabbixDR.Commands.Evidence;
 
 /// <summary>Writes a report on the readiness of the deployment, as one HTML page to hand over.</summary>
 /// <remarks>
-/// <para>The page has the verdict of Test-DrReadiness, what to fix first, a picture of the sites, the recovery windows
+/// <para>The page has the verdict of Test-DrReadiness, what to fix first, a picture of the hosts, the recovery windows
 /// with their gaps, size and duration of the backups, RPO and RTO beside their objectives, and the last restore drills
 /// and recoveries. What cannot be read is marked as not known, with the reason.</para>
 /// <para>The page is self-contained and has no scripts. It is suitable for a phone and for printing. It contains no

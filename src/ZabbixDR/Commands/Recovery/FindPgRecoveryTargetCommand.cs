@@ -52,7 +52,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// Find-PgRecoveryTarget -After '2026-03-14 02:00+00' -Name web01 -Table hosts | Select-Object -Last 1 |
 ///     Restore-PgPointInTime -Exclusive -WhatIf
 /// </code>
-/// <para>Shows how the cluster would be restored to just before host web01 was deleted.</para>
+/// <para>Shows how the database would be restored to just before host web01 was deleted.</para>
 /// </example>
 /// <example>
 /// <code>

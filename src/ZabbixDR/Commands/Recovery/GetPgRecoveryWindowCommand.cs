@@ -5,19 +5,19 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 
-/// <summary>Gets the time ranges to which the cluster can be restored.</summary>
+/// <summary>Gets the time ranges to which the database can be restored.</summary>
 /// <remarks>
 /// <para>Use it to see how far back you can recover. A range begins when a backup set is known to have been complete,
 /// and continues as long as WAL follows without a gap, along one timeline and its ancestors. A WAL gap ends a range,
 /// and the next one begins with the next set. Damaged sets do not count.</para>
 /// <para>A set that is kept beyond the retention has a range of its own, with IsPastRetention. The WAL after it has
 /// expired, so the times between it and the next range cannot be restored.</para>
-/// <para>Branch shows how the timeline relates to the cluster, as its servers report. Recoveries follow the current
+/// <para>Branch shows how the timeline relates to the database, as its servers report. Recoveries follow the current
 /// timeline, unless you name another one.</para>
 /// <list type="bullet">
-/// <item>Current: the cluster is on this timeline.</item>
-/// <item>Left: a point-in-time recovery or a failover has left it.</item>
-/// <item>Stray: it is not in the cluster's history. Usually a test restore was promoted and archived into the same
+/// <item>Current: the database is on this timeline.</item>
+/// <item>Left: a point-in-time recovery has left it, or on a cluster a failover.</item>
+/// <item>Stray: it is not in the database's history. Usually a test restore was promoted and archived into the same
 /// stanza.</item>
 /// <item>EarlierDatabase: it is from before a major upgrade.</item>
 /// </list>

@@ -18,8 +18,8 @@ public abstract class RebuildTargetCmdlet : RunCmdlet
     public int? TargetTimeline { get; set; }
 
     /// <summary>
-    /// Time to recover to, with its offset. The configuration archive and the etcd snapshot are then the last ones
-    /// before it. Default: the end of the archived WAL.
+    /// Time to recover to, with its offset. The configuration archive is then the last one before it, and so is a
+    /// cluster's etcd snapshot. Default: the end of the archived WAL.
     /// </summary>
     [Parameter, Moment, ValidateNotNullOrEmpty]
     public string? TargetTime { get; set; }
@@ -38,7 +38,8 @@ public abstract class RebuildTargetCmdlet : RunCmdlet
 
     /// <summary>
     /// Recovers only to the end of the backup set, which is required for a kept set that is past its retention. With
-    /// -BackupSet, the configuration archive and the etcd snapshot are the last ones before that set began.
+    /// -BackupSet, the configuration archive is the last one before that set began, and so is a cluster's etcd
+    /// snapshot.
     /// </summary>
     [Parameter]
     public SwitchParameter Immediate { get; set; }

@@ -26,10 +26,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// are kept beside them, in hidden folders whose names begin with .zabbixdr-RUN, and Undo-DrRun puts them back. Where
 /// SELinux is on, the files get their labels. If units have changed, systemd reloads them.</para>
 /// <para>The result's ToDo names the running services that use the files and must be restarted. With -RestartService,
-/// the run restarts them, one after the other: a member of etcd only while the others are a healthy majority, and
-/// Patroni only on replicas. A stopped service is never started: on a rebuilt host, its data must be there first. ToDo
-/// has the command that starts it. The run never restarts the firewall or sshd, because that could lock you out: ToDo
-/// names them.</para>
+/// the run restarts them, one after the other. On a cluster, it restarts a member of etcd only while the others are a
+/// healthy majority, and Patroni only on replicas. A stopped service is never started: on a rebuilt host, its data must
+/// be there first. ToDo has the command that starts it. The run never restarts the firewall or sshd, because that could
+/// lock you out: ToDo names them.</para>
 /// <para>With -RestartService, the run also applies restored kernel settings and modules, udev rules, tmpfiles, CA
 /// certificates and locales. Without it, ToDo has the commands.</para>
 /// <para>It can also restore from a tar.gz that your own backup script has made. If the files do not show which node

@@ -17,8 +17,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <item>Programs, PostgreSQL's extensions, users and groups are present (HostsNotPrepared,
 /// ConfigurationOwnersMissing). The error names what the old hosts had. A warning names other packages and enabled
 /// units that they had.</item>
-/// <item>etcd has a quorum (EtcdHasNoHealthyMember), and PostgreSQL has a primary (NoPrimary). If not, first fail over
-/// to the surviving site with Invoke-DrFailover.</item>
+/// <item>PostgreSQL has a primary (NoPrimary), and on a cluster etcd has a quorum (EtcdHasNoHealthyMember). If a
+/// cluster lacks either, first fail over to the surviving site with Invoke-DrFailover.</item>
 /// <item>A new Zabbix server has the major version of the database (ZabbixServerDiffers).</item>
 /// <item>Each host is the machine that the topology names (OtherMachine).</item>
 /// </list>

@@ -15,18 +15,19 @@ namespace ZabbixDR.Commands.Recovery;
 /// <item>The target can be reached (RecoveryTargetUnreachable): a backup set was complete by then, and the archive has
 /// all WAL from there to a commit after the target. If there is a WAL gap, the error names the first missing
 /// segment.</item>
-/// <item>The backup set belongs to this cluster (OtherDatabase).</item>
+/// <item>The backup set belongs to this database (OtherDatabase).</item>
 /// <item>There is enough disk space for it beside the data in use (DataRoomMissing), and 5% of the file system stays
 /// free. If the copy needs more while it recovers, it is removed, and the service keeps running (CopyTooLarge).</item>
-/// <item>It is clear which server accepts writes (PrimaryUnknown, SeveralServersWrite), Patroni is not paused
-/// (ClusterPaused), etcd works (EtcdHasNoHealthyMember), and every node can be reached. If a site is lost, confirm with
-/// -Fenced that it stays powered off: the recovery then continues without it (ServerNotFenced).</item>
+/// <item>It is clear which server accepts writes (PrimaryUnknown, SeveralServersWrite), and every node can be reached.
+/// On a cluster, Patroni is not paused (ClusterPaused), and etcd works (EtcdHasNoHealthyMember). If one of its sites is
+/// lost, confirm with -Fenced that it stays powered off: the recovery then continues without it
+/// (ServerNotFenced).</item>
 /// <item>The data directory can be renamed: neither it nor its pg_wal is a mount point, and it has no tablespaces
 /// (DataDirectoryUnfit). Otherwise use -InPlace.</item>
 /// <item>If pg_wal is a link, its volume is mounted and writable (WalVolumeNotMounted, WalFolderUnusable). The link is
 /// the same afterwards, and the old WAL moves into the old data.</item>
 /// </list>
-/// <para>The recovery follows the timeline that the cluster is on, as its servers report. It follows another one, such
+/// <para>The recovery follows the timeline that the database is on, as its servers report. It follows another one, such
 /// as that of a test restore that archived into the same stanza, only if -TargetTimeline names it. If an earlier
 /// recovery has undone the data of the target time, there are two possible results, and -TargetTimeline must say which
 /// one you want (RecoveryPathAmbiguous). Damaged sets are skipped, unless -BackupSet names one.</para>
@@ -48,12 +49,13 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>With -StopFirst or -InPlace, with -Latest on the current timeline, or if no server accepts writes, the service
 /// is stopped before the restore, and you are not asked a second time. The outage then lasts for the whole recovery.
 /// The plan shows what is stopped, and when. Zabbix proxies buffer their values during an outage, for one hour by
-/// default (ProxyOfflineBuffer). The database roles keep their current passwords, because Zabbix and Patroni log in
+/// default (ProxyOfflineBuffer). The database roles keep their current passwords, because the services log in
 /// with them.</para>
 /// <para>The old data stays on the recovered node as DATADIRECTORY.before-RUN. Get-PgKeptData lists it, and
-/// Remove-PgKeptData removes it. Until the run begins to start Patroni on the recovered data, you can roll back with
-/// Undo-DrRun. The run has a journal on the management host and on the nodes, and holds the deployment's lock.
-/// Scheduled backups do not run meanwhile. If it is interrupted or fails, resume it with Resume-DrRun.</para>
+/// Remove-PgKeptData removes it. Until the run begins to start PostgreSQL (on a cluster, Patroni) on the recovered
+/// data, you can roll back with Undo-DrRun. The run has a journal on the management host and on the nodes, and holds
+/// the deployment's lock. Scheduled backups do not run meanwhile. If it is interrupted or fails, resume it with
+/// Resume-DrRun.</para>
 /// <para>A single server keeps its current settings. With -Latest, the WAL that it has not archived is saved first, and
 /// replayed too. If it has a standby, the command refuses (StandbyAttached) unless you specify -AcceptStandbyRebuild.
 /// With -InPlace, it cannot be rolled back once the restore has begun.</para>
@@ -62,7 +64,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// </remarks>
 /// <example>
 /// <code>Restore-PgPointInTime -TargetTime '2026-03-14 02:40:00+00' -WhatIf</code>
-/// <para>Shows how the cluster would be restored to this time.</para>
+/// <para>Shows how the database would be restored to this time.</para>
 /// </example>
 /// <example>
 /// <code>Restore-PgPointInTime -TargetTime '2026-03-14 03:40' -TimeZone Europe/Berlin</code>
@@ -82,7 +84,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// </example>
 /// <example>
 /// <code>Restore-PgPointInTime '2026-03-14 02:40:00+00' -Fenced A</code>
-/// <para>Restores it at the other site, while site A is lost.</para>
+/// <para>Restores a cluster at the other site, while site A is lost.</para>
 /// </example>
 /// <example>
 /// <code>
@@ -126,7 +128,7 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
 {
     /// <summary>
     /// Node to recover on. Default: the server that accepts writes, or the only one that is not fenced. This server is
-    /// the leader afterwards.
+    /// the primary afterwards.
     /// </summary>
     [Parameter]
     [ArgumentCompleter(typeof(NodeCompleter))]
@@ -163,7 +165,8 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
 
     /// <summary>
     /// Restores over the data in use (pgBackRest's --delta), for a node without disk space for a second copy, or with a
-    /// data directory that cannot be renamed. Stops the service first. The old data is then only on the standbys.
+    /// data directory that cannot be renamed. Stops the service first. The old data is then only on a cluster's
+    /// standbys; a single server loses it.
     /// </summary>
     [Parameter]
     [Alias("In", "InP")]

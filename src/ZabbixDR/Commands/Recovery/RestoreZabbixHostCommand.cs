@@ -96,7 +96,7 @@ public sealed class RestoreZabbixHostCommand : ZabbixUndoCmdlet
     [PropertyOf(typeof(PgWalTransaction), typeof(ZabbixAuditEntry))]
     public uint TargetXid { get; set; }
 
-    /// <summary>Timeline of that transaction. Default: the one that the cluster is on.</summary>
+    /// <summary>Timeline of that transaction. Default: the one that the database is on.</summary>
     [Parameter(ParameterSetName = "Xid", ValueFromPipelineByPropertyName = true)]
     [ValidateRange(1, int.MaxValue)]
     public int? TargetTimeline { get; set; }

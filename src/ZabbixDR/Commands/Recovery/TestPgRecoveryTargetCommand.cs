@@ -5,7 +5,7 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 
-/// <summary>Tests whether the cluster can be restored to a time, an LSN, a transaction or a restore point.</summary>
+/// <summary>Tests whether the database can be restored to a time, an LSN, a transaction or a restore point.</summary>
 /// <remarks>
 /// <para>Use it before Restore-PgPointInTime, which evaluates its target by the same rules. The result names the backup
 /// set to restore and the timeline to follow. Reason says why the target can or cannot be reached. Pipe the result into
@@ -13,7 +13,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>The target can be reached if an intact backup set was complete by then, WAL follows the set
 /// without a gap, and the archived WAL has a commit after the target, because PostgreSQL stops only there. If one of
 /// these is not certain, the answer is no, and Reason says what is not known.</para>
-/// <para>The recovery follows the timeline that the cluster is on. After an earlier recovery, a time can have two
+/// <para>The recovery follows the timeline that the database is on. After an earlier recovery, a time can have two
 /// meanings. Suppose that at 04:00 you recovered to 02:40, and now ask for 03:00. The old timeline has the data as it
 /// was at 03:00, and the current one has that of 02:40. The answer is then no, until you choose a timeline with
 /// -TargetTimeline.</para>
@@ -22,7 +22,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// </remarks>
 /// <example>
 /// <code>Test-PgRecoveryTarget -TargetTime '2026-03-14 02:40:00+00'</code>
-/// <para>Shows whether the cluster can be restored to this time.</para>
+/// <para>Shows whether the database can be restored to this time.</para>
 /// </example>
 /// <example>
 /// <code>Test-PgRecoveryTarget -TargetTime '2026-03-14 03:40' -TimeZone Europe/Berlin -TargetTimeline 3</code>
@@ -30,14 +30,14 @@ namespace ZabbixDR.Commands.Recovery;
 /// </example>
 /// <example>
 /// <code>Test-PgRecoveryTarget -TargetXid 48112 -Exclusive | Restore-PgPointInTime -WhatIf</code>
-/// <para>Shows how the cluster would be restored to just before a transaction.</para>
+/// <para>Shows how the database would be restored to just before a transaction.</para>
 /// </example>
 /// <seealso cref="GetPgRecoveryWindowCommand"/>
 /// <seealso cref="FindPgRecoveryTargetCommand"/>
 /// <seealso cref="RestorePgPointInTimeCommand"/>
 /// <example>
 /// <code>Get-PgBackRestBackup | Test-PgRecoveryTarget</code>
-/// <para>Shows for each backup set whether the cluster can be restored to its end.</para>
+/// <para>Shows for each backup set whether the database can be restored to its end.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "PgRecoveryTarget", DefaultParameterSetName = "Time")]
 [OutputType(typeof(PgRecoveryTarget))]

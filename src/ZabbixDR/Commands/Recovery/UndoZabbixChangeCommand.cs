@@ -70,7 +70,7 @@ public sealed class UndoZabbixChangeCommand : ZabbixUndoCmdlet
     [Transaction, ValidateRange(3u, uint.MaxValue)]
     public uint[] TargetXid { get; set; } = [];
 
-    /// <summary>Timeline of these transactions. Default: the one that the cluster is on.</summary>
+    /// <summary>Timeline of these transactions. Default: the one that the database is on.</summary>
     [Parameter(ParameterSetName = "Xid")]
     [ValidateRange(1, int.MaxValue)]
     public int? TargetTimeline { get; set; }

@@ -10,9 +10,9 @@ namespace ZabbixDR.Commands.Runs;
 /// <summary>Runs a plan from New-DrPlan if it still matches the deployment.</summary>
 /// <remarks>
 /// <para>It checks the nodes again and re-creates the plan from the same request. If a fact is different now (the
-/// primary, its timeline, the etcd cluster, a version, the content of the snapshot), or if a step would be different,
-/// it refuses, and the error lists each difference (PlanDrifted). It also refuses a plan of another deployment
-/// (PlanOfAnotherDeployment) and one that was already run (PlanWasRun).</para>
+/// primary, its timeline, a version, on a cluster also etcd or the content of the snapshot), or if a step would be
+/// different, it refuses, and the error lists each difference (PlanDrifted). It also refuses a plan of another
+/// deployment (PlanOfAnotherDeployment) and one that was already run (PlanWasRun).</para>
 /// <para>A plan of an earlier version of the module runs with the steps of this version, after a warning. Its facts
 /// must still be true.</para>
 /// <para>If the topology has the approval section, it runs only a file that a second person has signed with
@@ -25,7 +25,7 @@ namespace ZabbixDR.Commands.Runs;
 /// <para>Checks the plan, shows it, prompts for confirmation, and runs it.</para>
 /// </example>
 /// <example>
-/// <code>New-DrPlan { Restore-EtcdSnapshot ./etcd.db } | Invoke-DrPlan -WhatIf</code>
+/// <code>New-DrPlan { Restore-PgPointInTime -Latest } | Invoke-DrPlan -WhatIf</code>
 /// <para>Shows a plan without saving it to a file.</para>
 /// </example>
 /// <seealso cref="NewDrPlanCommand"/>

@@ -12,20 +12,20 @@ namespace ZabbixDR.Commands.Runs;
 /// <para>Write the recovery command in braces, with its parameters, as you would run it. The command checks the nodes
 /// and refuses what it would refuse otherwise, but it does not run: New-DrPlan returns its plan. Run the plan with
 /// Invoke-DrPlan. This works for each recovery that shows a plan with -WhatIf.</para>
-/// <para>No command of this module changes anything in the braces. Take a snapshot of etcd, or fetch it from a node,
-/// before you make the plan. All other code does run: programs such as rm, and the functions of script modules, ignore
-/// the -WhatIf that is set there. The first error ends the planning.</para>
+/// <para>No command of this module changes anything in the braces. If the plan for a cluster needs a snapshot of etcd,
+/// take it or fetch it from a node first. All other code does run: programs such as rm, and the functions of script
+/// modules, ignore the -WhatIf that is set there. The first error ends the planning.</para>
 /// <para>With -OutFile, it saves the plan as JSON: the facts that it found, and each step with its exact commands, its
 /// reason, its postcondition (Proof), and its rollback (Undo). Expected shows how long such steps took in this user's
 /// earlier runs, if there were any.</para>
 /// </remarks>
 /// <example>
 /// <code>New-DrPlan { Restore-EtcdSnapshot ./etcd-snapshot-20261122T031500Z-etcd-2.db } -OutFile ./restore.json</code>
-/// <para>Plans the restore of etcd from a snapshot, and saves the plan.</para>
+/// <para>Plans the restore of a cluster's etcd from a snapshot, and saves the plan.</para>
 /// </example>
 /// <example>
 /// <code>New-DrPlan { Invoke-DrSwitchback A } -OutFile ./home.json</code>
-/// <para>Plans the failback after a failover, so that another person can read it.</para>
+/// <para>Plans a cluster's failback after a failover, so that another person can read it.</para>
 /// </example>
 /// <example>
 /// <code>New-DrPlan { Restore-PgPointInTime '2026-03-14 02:40:00+00' } -OutFile ./pitr.json</code>

@@ -13,8 +13,8 @@ namespace ZabbixDR.Commands.Runs;
 /// verified as done, and does not repeat what is already done. The confirmation prompt summarizes what is left; -WhatIf
 /// shows the remaining steps.</para>
 /// <para>A service that the run had started may have died since, for example in a reboot. The command first starts such
-/// services again, with a warning for each. It does not start a service whose unit a run has blocked, or a Patroni that
-/// could become a second primary.</para>
+/// services again, with a warning for each. It does not start a service whose unit a run has blocked, or on a cluster a
+/// Patroni that could become a second primary.</para>
 /// <para>It refuses a run that was abandoned (RunAbandoned), or that a later run or a new primary has superseded
 /// (RunOvertaken). It recalculates the data loss of the run, and stops if the loss has grown (LossHasGrown). If a node
 /// of the run is lost, Get-DrScenario shows whether the run can continue with -Fenced.</para>
@@ -82,8 +82,8 @@ public sealed class ResumeDrRunCommand : RunCmdlet
     public SwitchParameter AcceptDamage { get; set; }
 
     /// <summary>
-    /// Ends a point-in-time recovery or a rebuild of the cluster without its final backup. All other steps run, and the
-    /// lock is released. The result and the readiness check backup.due then say that a full backup is still due.
+    /// Ends a point-in-time recovery or a rebuild of the deployment without its final backup. All other steps run, and
+    /// the lock is released. The result and the readiness check backup.due then say that a full backup is still due.
     /// </summary>
     [Parameter]
     public SwitchParameter SkipBackup { get; set; }

@@ -11,10 +11,10 @@ namespace ZabbixDR.Commands.Runs;
 /// <para>A run blocks the units that it stops. The block remains if you abandon the run, and on a host that was powered
 /// off when the run ended. This command lifts each block that is safe to lift now, starts its service, and says why the
 /// others remain. Run Get-DrScenario afterwards: it may advise you to run this command again.</para>
-/// <para>If there is a primary, a blocked server becomes a standby. Its old data is put back first if the run had moved
-/// it, and half-restored data is deleted. Without a primary, only the server with the newest data starts. Zabbix starts
-/// once there is a primary. An etcd member stays blocked if its cluster was replaced, and so does a host whose rebuild
-/// is half done.</para>
+/// <para>If a cluster has a primary, a blocked server becomes a standby. A server's old data is put back first if the
+/// run had moved it, and half-restored data is deleted. Without a primary, only the server with the newest data starts.
+/// Zabbix starts once there is a primary. An etcd member stays blocked if its cluster was replaced, and so does a host
+/// whose rebuild is half done.</para>
 /// <para>The command is a run of its own. After it, the blocking run can no longer be undone.</para>
 /// </remarks>
 /// <example>
@@ -47,7 +47,7 @@ public sealed class UnblockDrServiceCommand : RunCmdlet
     public string[] Fenced { get; set; } = [];
 
     /// <summary>
-    /// Lets the server named in -Node become the leader, even if another one has or may have newer data.
+    /// Lets the server named in -Node become the primary, even if another one has or may have newer data.
     /// </summary>
     [Parameter]
     public SwitchParameter Force { get; set; }

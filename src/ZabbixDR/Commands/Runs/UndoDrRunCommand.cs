@@ -29,12 +29,14 @@ namespace ZabbixDR.Commands.Runs;
 /// starts them on their old data. It does not undo changes to Patroni's settings, or what a hook did. No rollback is
 /// possible once the run has begun to start the surviving member as a cluster of one, to move the data of a returning
 /// member aside, or to promote the standby (NothingToGoBackTo).</para>
-/// <para>After Restore-PgPointInTime: until the run begins to start Patroni on the recovered data, it deletes the copy,
-/// puts the old data back if it was moved, and starts Patroni, first on the former primary, and Zabbix. After -InPlace,
-/// a standby becomes the leader, since it has the old data. Later, no rollback is possible (NothingToGoBackTo).</para>
-/// <para>If the old primary is lost, name it with -Fenced. The standby with the newest data then takes over, without a
-/// restore, unless it has the tag nofailover. A run that a later run or a new primary has superseded is refused
-/// (RunOvertaken).</para>
+/// <para>After Restore-PgPointInTime: until the run begins to start PostgreSQL on the recovered data, it deletes the
+/// copy, puts the old data back if it was moved, and starts PostgreSQL and Zabbix. Later, no rollback is possible
+/// (NothingToGoBackTo). On a cluster, it starts Patroni, first on the former primary; after -InPlace, a standby becomes
+/// the leader, since it has the old data. A single server cannot be rolled back once a restore with -InPlace has begun
+/// (OldDataOverwritten).</para>
+/// <para>If the old primary of a cluster is lost, name it with -Fenced. The standby with the newest data then takes
+/// over, without a restore, unless it has the tag nofailover. A run that a later run or a new primary has superseded is
+/// refused (RunOvertaken).</para>
 /// </remarks>
 /// <example>
 /// <code>Undo-DrRun 20261122T031500Z-1f3a -WhatIf</code>

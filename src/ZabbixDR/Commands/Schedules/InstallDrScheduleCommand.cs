@@ -13,11 +13,12 @@ namespace ZabbixDR.Commands.Schedules;
 /// module. A second run changes nothing. The schedule section of the topology has the times, as in systemd.time(7) and
 /// in the time zone of each host.</para>
 /// <list type="bullet">
-/// <item>FullBackup, DiffBackup and Verify run pgBackRest on the PostgreSQL nodes. They are installed on both nodes,
-/// but only the primary performs them, so backups continue after a failover. If a repository has a host, they run
-/// there. The nodes need no PowerShell.</item>
-/// <item>EtcdSnapshot, Configuration, RestoreDrill and Readiness need the module. They run on the management host, as
-/// the user who installs them. They do not see the environment variables of your session: use file: for secrets.</item>
+/// <item>FullBackup, DiffBackup and Verify run pgBackRest on the PostgreSQL nodes. On a cluster, they are installed on
+/// both nodes, but only the primary performs them, so backups continue after a failover. If a repository has a host,
+/// they run there. The nodes need no PowerShell.</item>
+/// <item>Configuration, RestoreDrill, Readiness and, on a cluster, EtcdSnapshot need the module. They run on the
+/// management host, as the user who installs them. They do not see the environment variables of your session: use file:
+/// for secrets.</item>
 /// </list>
 /// <para>It first tests what each job needs in its own environment: secrets, the SSH login, directories, programs and
 /// repositories. A warning names what would fail, and the job is installed anyway.</para>

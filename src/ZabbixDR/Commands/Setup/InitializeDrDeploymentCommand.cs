@@ -58,7 +58,9 @@ public sealed class InitializeDrDeploymentCommand : DeploymentCmdlet
     [ValidateNotNullOrEmpty]
     public string? RepositorySite { get; set; }
 
-    /// <summary>Switches over to a standby before the primary is restarted. The primary then stays there.</summary>
+    /// <summary>
+    /// On a cluster, switches over to a standby before the primary is restarted. The primary then stays there.
+    /// </summary>
     [Parameter]
     public SwitchParameter Switchover { get; set; }
 

@@ -13,10 +13,10 @@ namespace ZabbixDR.Commands.Setup;
 /// <para>Use it when the management host is lost, and its topology had configuration.inRepository. You need
 /// configuration.key, the repository's location and login, and SSH to one host with pgBackRest. That host needs no
 /// configuration, and the repository's passphrase is not needed.</para>
-/// <para>It writes the topology file, the certificates and file: secrets that it names, all configuration archives and
-/// the newest etcd snapshot. What lay outside the topology's folder is in its subfolder moved, and the file names it
-/// there. If the topology names configuration.key or the SSH key as a file in that folder, it writes -Key and
-/// -IdentityFile there too. ToSupply lists what you must still add. Hosts lists what new hosts need. The command
+/// <para>It writes the topology file, the certificates and file: secrets that it names, all configuration archives and,
+/// for a cluster, the newest etcd snapshot. What lay outside the topology's folder is in its subfolder moved, and the
+/// file names it there. If the topology names configuration.key or the SSH key as a file in that folder, it writes -Key
+/// and -IdentityFile there too. ToSupply lists what you must still add. Hosts lists what new hosts need. The command
 /// that installs the packages of each node is shown, and is also in NewHosts.</para>
 /// <para>It overwrites nothing, and changes nothing on the host or in the repository. Each file is verified with the
 /// key before it is written. A changed archive or snapshot is an error, and the others are still restored.</para>

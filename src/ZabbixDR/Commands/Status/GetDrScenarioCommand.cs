@@ -11,7 +11,7 @@ namespace ZabbixDR.Commands.Status;
 /// what happens automatically if you wait and by when, what is lost, and the next command with its parameters. It
 /// changes nothing.</para>
 /// <para>Run the command that it names, and then Get-DrScenario again, until it says "Everything runs". Decision names
-/// what a person must decide or do before that command: for example, make sure that a site stays powered off. If
+/// what a person must decide or do before that command: for example, make sure that a lost host stays powered off. If
 /// something could not be read, the result says "not known". That does not mean that it is lost.</para>
 /// <para>Before it advises a point-in-time recovery, a rebuild, a failover or a repair of etcd, it plans it. It
 /// adds the parameters that the plan needs, and shows the plan's loss. If the command would be refused, it gives the

@@ -7,11 +7,11 @@ namespace ZabbixDR.Commands.Status;
 
 /// <summary>Gets the state of the whole deployment on one screen.</summary>
 /// <remarks>
-/// <para>It asks all nodes at the same time: SSH, etcd, Patroni, PostgreSQL, the Zabbix servers and proxies, the newest
-/// backup, the last restore drill and the scheduled jobs that failed. It also asks the frontends that the topology
-/// names, which must reach their database. The primary is the server that accepts writes now, even if Patroni's records
-/// still name another one. The command changes nothing.</para>
-/// <para>A node that does not answer within -Timeout counts as not responding, so that a lost site delays the result by
+/// <para>It asks all nodes at the same time: SSH, PostgreSQL, the Zabbix servers and proxies, the newest
+/// backup, the last restore drill and the scheduled jobs that failed. On a cluster, it asks etcd and Patroni too. It
+/// also asks the frontends that the topology names, which must reach their database. The primary is the server that
+/// accepts writes now, even if a cluster's Patroni still names another one. The command changes nothing.</para>
+/// <para>A node that does not answer within -Timeout counts as not responding, so that a lost host delays the result by
 /// only a few seconds. LossBytes shows how much data you would lose if the primary were lost now. ArchiveAge shows how
 /// much you would lose if all PostgreSQL servers were lost.</para>
 /// </remarks>

@@ -8,7 +8,8 @@ namespace ZabbixDR.Commands.Status;
 
 /// <summary>Rehearses the loss of a site while the service keeps running.</summary>
 /// <remarks>
-/// <para>The site stays online, and production is not changed. The rehearsal has these parts:</para>
+/// <para>The command needs a cluster. The site stays online, and production is not changed. The rehearsal has these
+/// parts:</para>
 /// <list type="bullet">
 /// <item>It computes what would happen, as Test-DrSurvival does.</item>
 /// <item>If the service would not come back automatically, it creates the plan of Invoke-DrFailover for this loss. The

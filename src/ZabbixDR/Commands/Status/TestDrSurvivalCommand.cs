@@ -8,10 +8,11 @@ namespace ZabbixDR.Commands.Status;
 
 /// <summary>Tests what would happen if a site, a link between sites or a node were lost now.</summary>
 /// <remarks>
-/// <para>It computes the result from the location of each node, etcd's own list of members, Patroni's rules for a
-/// promotion, synchronous_commit as Zabbix's connections have it, the standby's extensions, and Zabbix's route to the
-/// database. It also runs the readiness checks of logins, connections and programs: a loss fails if the remaining nodes
-/// need something that fails there. Nothing is powered off. Each loss returns an object:</para>
+/// <para>The command needs a cluster. It computes the result from the location of each node, etcd's own list of
+/// members, Patroni's rules for a promotion, synchronous_commit as Zabbix's connections have it, the standby's
+/// extensions, and Zabbix's route to the database. It also runs the readiness checks of logins, connections and
+/// programs: a loss fails if the remaining nodes need something that fails there. Nothing is powered off. Each loss
+/// returns an object:</para>
 /// <list type="bullet">
 /// <item>Pass: the service continues or comes back automatically, and no data is lost.</item>
 /// <item>Warn: it comes back automatically, but the last commits can be lost.</item>

@@ -78,7 +78,8 @@ public abstract class RunCmdlet : ArchiveCmdlet
         }
 
         var incomplete = result.Steps.Where(step => step.Status == DrStepStatus.Incomplete);
-        var findings = incomplete.Select(step => ((string?)(step.Node ?? "the cluster"), $"{step.Detail}.")).Distinct();
+        var findings = incomplete.Select(step => ((string?)(step.Node ?? "the deployment"), $"{step.Detail}."))
+            .Distinct();
         foreach (var finding in NameList.ByText(findings))
         {
             WriteWarning($"A step is incomplete on {finding}");

@@ -31,7 +31,7 @@ public sealed class StandbyChecksTests
         Assert.DoesNotContain("service down", finding.Finding, StringComparison.Ordinal);
         Assert.Equal(CheckStatus.Pass, RecoveryTimeline.Evaluate(2, [], null, effect).Status);
         Assert.Equal(
-            "the cluster is on timeline 2, and the archive has no newer one",
+            "the database is on timeline 2, and the archive has no newer one",
             RecoveryTimeline.Evaluate(2, [], null, effect).Finding);
         Assert.Equal(
             CheckStatus.Fail,

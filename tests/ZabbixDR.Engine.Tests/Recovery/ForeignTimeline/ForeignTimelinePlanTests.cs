@@ -33,7 +33,7 @@ public sealed class ForeignTimelinePlanTests
         var run = RunHistory.Merge([(RunHistory.Here, JournalLine.ReadAll(File.ReadAllText(file)))])!.Describe();
 
         Assert.Equal((TimeSpan.Zero, null), (run.Outage, run.Lost));
-        Assert.Contains(run.ToDo, task => task.Contains("is not in the cluster", StringComparison.Ordinal));
+        Assert.Contains(run.ToDo, task => task.Contains("is not in the database", StringComparison.Ordinal));
     }
 
     private static string Refuse(DeploymentState state, ClusterTimeline cluster) =>

@@ -73,7 +73,7 @@ public sealed class RecoveryPathTests
         Assert.Null(verdict.Path);
         Assert.True(verdict.IsAmbiguous);
         Assert.Contains(
-            "timeline 2 up to 2026-03-14 12:14:00.000000Z, which is not in the cluster's history",
+            "timeline 2 up to 2026-03-14 12:14:00.000000Z, which is not in the database's history",
             verdict.Reason,
             StringComparison.Ordinal);
     }

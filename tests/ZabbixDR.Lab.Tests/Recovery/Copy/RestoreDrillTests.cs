@@ -265,7 +265,7 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
         Assert.False(drill.Passed);
         var (pages, finding) = HasChecksums
             ? (CheckStatus.Fail, "checksum verification failed")
-            : (CheckStatus.Skipped, "the cluster has no page checksums");
+            : (CheckStatus.Skipped, "the database has no page checksums");
 
         // Only a checksum makes the query of the table fail at that page.
         var tables = HasChecksums ? CheckStatus.Fail : CheckStatus.Pass;

@@ -19,7 +19,7 @@ internal sealed class RecoveryTimeline : Check<ArchivedTimelines?>
         + "Then run Remove-PgForeignTimeline.";
 
     private const string Upgraded =
-        "the stanza belongs to a different database than the cluster, for example after a major upgrade";
+        "the stanza belongs to a different database than the primary's, for example after a major upgrade";
     private const string Upgrade = "After an upgrade, run Initialize-PgBackRestStanza -Upgrade and take a full backup.";
 
     public override string Id => "recovery.timeline";
@@ -51,7 +51,7 @@ internal sealed class RecoveryTimeline : Check<ArchivedTimelines?>
         if (repositories.Any(content => content.IsOfAnotherDatabase(primary.SystemIdentifier)))
         {
             var (cause, remedy) = HistoryAdvice.OfNewInstance(state, windows.Backups) ?? (Upgraded, Upgrade);
-            return [Verdict.Fail(null, "the cluster's own archive", "another database's", cause, remedy)];
+            return [Verdict.Fail(null, "the database's own archive", "another database's", cause, remedy)];
         }
 
         var stanza = state.Topology.PgBackRest!.Stanza;
@@ -126,7 +126,7 @@ internal sealed class RecoveryTimeline : Check<ArchivedTimelines?>
             (_, { } reason) => Verdict.Fail(null, expected, $"another timeline {number}", reason, Remedy),
             _ => Verdict.Pass(null, expected, "none") with
             {
-                Finding = $"the cluster is on timeline {number}, and the archive has no newer one",
+                Finding = $"the database is on timeline {number}, and the archive has no newer one",
             },
         };
     }

@@ -50,7 +50,7 @@ fi
 as "$stop" >/dev/null
 wait "$server" || :
 if [ -z "$checksums" ]; then :
-elif as_user "$user" "$bin/pg_controldata" -D "$scratch/data" | grep -q '^Data page checksum version: *0$'; then echo "@skip checksums the cluster has no page checksums"
+elif as_user "$user" "$bin/pg_controldata" -D "$scratch/data" | grep -q '^Data page checksum version: *0$'; then echo "@skip checksums the database has no page checksums"
 else check checksums "$checksums"
 fi
 # Zabbix changes the copy, so it comes after the other checks.

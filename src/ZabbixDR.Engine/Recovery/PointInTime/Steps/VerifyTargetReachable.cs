@@ -19,7 +19,7 @@ internal sealed record VerifyTargetReachable : RunStep
         Commands = ["(pgBackRest) info, repo-ls of the archive, archive-get of its newest segments"],
         Preparatory = true,
         Idempotent = true,
-        Proof = "The cluster is on that timeline, or the user named it. "
+        Proof = "The database is on that timeline, or the user named it. "
             + "The repository has the set and all WAL from its start to the target.",
         Undo = "Nothing to undo: the step only reads.",
         TimeLimit = 3 * ReadRepositories.DefaultTimeLimit,
@@ -37,11 +37,11 @@ internal sealed record VerifyTargetReachable : RunStep
     public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
         Task.CompletedTask;
 
-    /// <error>The cluster changed its timeline after the plan was made.</error>
+    /// <error>The database changed its timeline after the plan was made.</error>
     private DrException TimelineMoved(RecoveryPath path) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         $"Finding a recovery path to {Request.Target} on timeline {Timeline}",
-        $"the cluster is on timeline {path.Timeline} now: there was a failover or a recovery since the plan was made",
+        $"the database is on timeline {path.Timeline} now: it was recovered or promoted after the plan was made",
         "Run the command again to make a new plan.");
 }

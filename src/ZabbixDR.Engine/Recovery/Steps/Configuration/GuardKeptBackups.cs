@@ -17,7 +17,7 @@ internal sealed record GuardKeptBackups : NodeStep
 {
     /// <summary>The advice after files from before the settings that keep backups were restored.</summary>
     public const string Renewal =
-        "Once the cluster is up, run Install-PgBackRestConfiguration -Merge, Install-DrSchedule and "
+        "Once the database is up, run Install-PgBackRestConfiguration -Merge, Install-DrSchedule and "
         + "Backup-DrConfiguration.";
 
     /// <summary>The numbers of the repositories.</summary>

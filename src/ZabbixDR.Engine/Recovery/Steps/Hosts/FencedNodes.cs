@@ -124,6 +124,6 @@ internal static class FencedNodes
         node,
         "Checking what is fenced",
         $"-Fenced names {node}, but it is on: {seen}",
-        "If the site is healthy, omit -Fenced. If it is lost, power off its hosts or disconnect them from all "
-            + "others.");
+        "If what you named is healthy, omit -Fenced. If it is lost, power off each of its hosts or disconnect them "
+            + "from all others.");
 }

@@ -57,7 +57,7 @@ internal sealed record TakeFullBackup : UnitStep, IBackupStep
             Node = node.Name,
             What = "Take a full backup, and expire nothing",
             Why = "The older sets belong to the old timeline. "
-                + "The next recovery, and a replica that must be rebuilt, need a new set.",
+                + "The next restore needs a new set.",
             Commands = [command.ToString()],
             Idempotent = true,
             Proof = "pgBackRest lists the new set, its WAL is archived, and it has no page errors.",

@@ -13,7 +13,7 @@ internal sealed class ExplainNoWindow(RecoveryWindows windows, RecoverySearch se
             var named = meant.SelectMany(followed.SetsOf).FirstOrDefault(set => set.Label == search.Set);
             var version = named is null ? "" : $"; {named.Label} is from PostgreSQL {named.DatabaseVersion}";
             return windows.Refused(
-                $"no backup set matches the cluster: {PathRefusals.BeforeUpgrade}{version}",
+                $"no backup set matches the database: {PathRefusals.BeforeUpgrade}{version}",
                 windows.RemedyAfterUpgrade(named));
         }
 
@@ -35,7 +35,7 @@ internal sealed class ExplainNoWindow(RecoveryWindows windows, RecoverySearch se
         if (others.Exists(window => window.Branch == PgTimelineBranch.Unknown))
         {
             return windows.Ambiguous(
-                $"the cluster's current timeline is unknown ({windows.WhyUnknown}), and several are possible: "
+                $"the database's current timeline is unknown ({windows.WhyUnknown}), and several are possible: "
                     + PathRefusals.Names(others),
                 "Specify the right one with -TargetTimeline. "
                     + $"It is probably timeline {Likeliest(others).Number}: {Likeliest(others).Why}.",
@@ -52,7 +52,7 @@ internal sealed class ExplainNoWindow(RecoveryWindows windows, RecoverySearch se
         var subject = search.Set is null ? "no backup set can" : $"{search.Set} cannot";
         var current = windows.Read.Cluster.Primary is { } primary ? $" ({primary.Timeline})" : "";
         return windows.Ambiguous(
-            $"{subject} be recovered along the cluster's current timeline{current}; there is "
+            $"{subject} be recovered along the database's current timeline{current}; there is "
                 + PathRefusals.Names(others),
             PathRefusals.OtherTimeline,
             Likeliest(others));
@@ -65,7 +65,8 @@ internal sealed class ExplainNoWindow(RecoveryWindows windows, RecoverySearch se
     private RecoveryVerdict HistoryMissing(int timeline, PgRecoveryWindow earlier, List<PgRecoveryWindow> others) =>
         windows.Ambiguous(
             $"{timeline:X8}.history is missing in repository {earlier.Repository}, so no older backup set can be "
-                + $"recovered along the cluster's current timeline ({timeline}); there is {PathRefusals.Names(others)}",
+                + $"recovered along the database's current timeline ({timeline}); there is "
+                + PathRefusals.Names(others),
             "Take a full backup, or archive the file from the primary, as PostgreSQL's user: pgbackrest "
                 + $"--stanza={earlier.Stanza} archive-push DATA/pg_wal/{timeline:X8}.history. "
                 + PathRefusals.OtherTimeline,

@@ -44,6 +44,6 @@ internal static class PathRefusals
     {
         var isStray = timeline.Any(window => window.Branch == PgTimelineBranch.Stray);
         return $"timeline {timeline.Key} up to {TargetTime.Text(timeline.Max(window => window.UpperEdge))}"
-            + (isStray ? ", which is not in the cluster's history" : "");
+            + (isStray ? ", which is not in the database's history" : "");
     }
 }

@@ -136,10 +136,10 @@ public sealed class DrillReportTests
         "btree index \"a\" is broken")]
     [InlineData(
         "@code checksums 0",
-        "@skip checksums the cluster has no page checksums",
+        "@skip checksums the database has no page checksums",
         "drill.checksums",
         CheckStatus.Skipped,
-        "the cluster has no page checksums")]
+        "the database has no page checksums")]
     public void Each_finding_is_reported_by_what_its_program_said(
         string line, string instead, string id, CheckStatus status, string finding)
     {
