@@ -248,8 +248,8 @@ internal sealed record RecoverToTarget : StandaloneServerStep
             What,
             $"PostgreSQL exited ({reading.State}{exitCode}): {log.Fatal ?? Tail(output)}",
             log.Fatal == RecoveryLog.LimitTooLow
-                ? "A setting such as max_connections was higher at that time than it is now. Raise it for the database "
-                    + "(the log names it), and resume the run."
+                ? "A setting such as max_connections was higher at that time than it is now. The log names it. "
+                    + "Raise it in PostgreSQL's configuration, or on a cluster in Patroni's, and resume the run."
                 : $"{old} If the target was not reached, it is after the last commit in the archive.")
             .CausedBy(log.Cause);
     }
