@@ -7,8 +7,8 @@ public enum PgTimelineBranch
     Current,
 
     /// <summary>
-    /// The database was on this timeline, which has WAL after the point at which it was left. A point-in-time recovery
-    /// left it, or on a cluster a failover.
+    /// The database was on this timeline until a point-in-time recovery or a cluster's failover. The timeline has WAL
+    /// after that point.
     /// </summary>
     Left,
 

@@ -16,7 +16,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// timeline, unless you name another one.</para>
 /// <list type="bullet">
 /// <item>Current: the database is on this timeline.</item>
-/// <item>Left: a point-in-time recovery has left it, or on a cluster a failover.</item>
+/// <item>Left: a point-in-time recovery or a cluster's failover has left it.</item>
 /// <item>Stray: it is not in the database's history. Usually a test restore was promoted and archived into the same
 /// stanza.</item>
 /// <item>EarlierDatabase: it is from before a major upgrade.</item>
