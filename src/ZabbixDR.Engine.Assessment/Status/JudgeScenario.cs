@@ -29,6 +29,7 @@ public static class JudgeScenario
         (Layouts.Both, LostJumpHost.HidesServer),
         (Layouts.Cluster, UnlistedMember.Leads),
         (Layouts.Both, UnfinishedRun.Judge),
+        (Layouts.Both, OtherWriter.IsInService),
         (Layouts.Cluster, UnlistedMember.MayTakeOver),
         (Layouts.SingleServer, LostHost.DoesNotAnswer),
         (Layouts.Both, LostService.Suspended),
@@ -48,7 +49,7 @@ public static class JudgeScenario
         (Layouts.SingleServer, StoppedServer.Evaluate),
         (Layouts.Both, FullDisk.StopsDatabase),
         (Layouts.Cluster, BlockedCommits),
-        (Layouts.Cluster, SplitBrain.ForeignTimeline),
+        (Layouts.Cluster, OtherWriter.HasNewerTimeline),
         (Layouts.SingleServer, StoppedServer.WaitsForStandby),
     ];
 
@@ -67,6 +68,8 @@ public static class JudgeScenario
         (Layouts.Both, FullDisk.OnAnyNode),
         (Layouts.Cluster, LostQuorum.LeftOut),
         (Layouts.Both, OtherHistory.InArchive),
+        (Layouts.SingleServer, OtherWriter.HasNewerTimeline),
+        (Layouts.Both, OtherWriter.HasWritten),
         (Layouts.Both, LostBackups.HoldUpStandby),
         (Layouts.Both, NoFreeConnection),
         (Layouts.Both, LostJumpHost.Evaluate),
@@ -285,6 +288,7 @@ public static class JudgeScenario
             state.Readings.BackupHistory.Unknown,
             state.Readings.DueBackups.Unknown,
             state.Readings.RecentWal.Unknown,
+            state.Readings.SecondWriters.Unknown,
             .. state.Leftovers.Failures,
         ];
         if (unread.OfType<DrException>().FirstOrDefault() is { } failure)

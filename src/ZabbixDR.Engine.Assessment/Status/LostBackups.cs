@@ -2,8 +2,8 @@ using ZabbixDR.Engine.Backups.Mounting;
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.History;
 using ZabbixDR.Engine.PgBackRest.Info;
-using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Setup.Initialization;
@@ -13,12 +13,10 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>Every service runs, but the database could not be recovered from its backups.</summary>
 internal static class LostBackups
 {
-    private const int MostAtOnce = 256;
     private const string NotSetUp = "There are no backups: archive_mode is off, and pgBackRest is not set up";
 
     private static readonly CmdletCall s_initialize = new("Initialize-DrDeployment");
     private static readonly AdvisedCommand s_diagnose = NextCommand.Diagnose;
-    private static readonly TimeSpan s_reading = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan s_overdue = TimeSpan.FromMinutes(10);
 
     /// <summary>
@@ -142,11 +140,11 @@ internal static class LostBackups
                 Of($"{primary} has not archived its WAL for {Ages.Text(age.Value)}", "Find the cause.", s_diagnose),
             _ when content is null || failure is not null =>
                 Of("The backups cannot be read", failure?.Message, s_diagnose),
-            _ when IsAheadOfRepositories(facts, content) => Of(
-                "WAL is not archived: archive_command succeeds, but the repository does not get the WAL",
+            _ when ArchiveLag.Behind(facts, content) is [var behind, ..] => Of(
+                $"WAL is not archived: archive_command succeeds, but repository {behind} does not get the WAL",
                 "Correct archive_command.",
                 s_diagnose),
-            _ when !content.BackupsOf(facts.Status.SystemIdentifier).Any() =>
+            _ when !content.InServiceOf(facts.Status.SystemIdentifier).Any() =>
                 Of("There is no backup of the database", null, NextCommand.FullBackup),
             _ when content.LastResortOf(facts.Status.SystemIdentifier) is { } kept =>
                 Of("There is no usable backup within the retention", null, NextCommand.FullBackup) with
@@ -155,9 +153,9 @@ internal static class LostBackups
                 },
             _ when !content.UsableBackupsOf(facts.Status.SystemIdentifier).Any() =>
                 Of("There is no usable backup: each is damaged", null, NextCommand.FullBackup),
-            _ when NewestOf(content.BackupsOf(facts.Status.SystemIdentifier)).HasPageErrors is true =>
+            _ when NewestOf(content.InServiceOf(facts.Status.SystemIdentifier)).HasPageErrors is true =>
                 Of("The newest backup has damaged pages", null, NextCommand.FullBackup),
-            _ when NewestOf(content.BackupsOf(facts.Status.SystemIdentifier)) is { IsDamaged: true } set =>
+            _ when NewestOf(content.InServiceOf(facts.Status.SystemIdentifier)) is { IsDamaged: true } set =>
                 Of("The newest backup lacks a data file", null, BackupInto(set.Repository)),
             _ when state.Readings.RecentWal.Value?.Gaps is [var gap, ..] =>
                 Of("There is a WAL gap after the newest backup", null, BackupInto(gap.Set.Repository)) with
@@ -190,7 +188,7 @@ internal static class LostBackups
 
     private static (int Repository, string Title)? FindWithoutBackup(StanzaContent content)
     {
-        var sets = content.BackupsOf(null).ToLookup(set => set.Repository);
+        var sets = content.InServiceOf(null).ToLookup(set => set.Repository);
         if (content.Repositories.Where(number => sets[number].All(set => set.IsPastRetention)).ToList()
             is not [var first, ..])
         {
@@ -213,20 +211,6 @@ internal static class LostBackups
 
     private static string? NameCause(DeploymentState state, ServerReading primary, DrException? unread) =>
         Causes.Join(Causes.Of(state, primary.Name, NodeRole.Postgres), unread?.Finding);
-
-    // The repositories are read at the same time as the archiver, so the newest segments may not be in their answer.
-    private static bool IsAheadOfRepositories(ServerFacts facts, StanzaContent content)
-    {
-        var (archiver, size) = (facts.Archiver, facts.SegmentSize);
-        var own = content.Databases.Where(one => one.SystemIdentifier == facts.Status.SystemIdentifier).ToList();
-        if (own.Count == 0 || size == 0 || WalSegment.Parse(archiver.LastArchivedWal, size) is not { } last)
-        {
-            return false;
-        }
-
-        var arrived = own.Max(one => WalSegment.Parse(one.LastSegment, size)?.Number) ?? 0;
-        return last.Number - arrived > (archiver.ObservedAt - archiver.LastArchivedTime > s_reading ? 0 : MostAtOnce);
-    }
 
     private static string Unread(DeploymentState state) => RepositoryRules.Names(RepositoryRules.Unread(state));
 

@@ -58,29 +58,6 @@ internal static class SplitBrain
             };
     }
 
-    public static ScenarioDraft? ForeignTimeline(Situation now)
-    {
-        if (NewerTimeline.IsSuspected(now.State))
-        {
-            const string Title = "The archive has a newer timeline than the primary";
-            return now.Scenario(Title, IfYouWait.NoRecovery, "not known") with
-            {
-                Decision = "Find out who archives into this stanza. The archive could not be listed in time.",
-                Next = NextCommand.CheckTimeline,
-            };
-        }
-
-        var numbers = NewerTimeline.In(now.State).Select(one => one.Timeline).Distinct().ToList();
-        return numbers.Count == 0 ? null : now.Scenario(
-            $"The archive has timeline {string.Join(", ", numbers)} of a second primary, or of a copy",
-            $"no server can start, and the next restart of {now.State.Primary} ends the service",
-            "what was written on that timeline only; its WAL is copied aside") with
-        {
-            Next = new CmdletCall("Remove-PgForeignTimeline"),
-            Note = "If a copy of the database archives into this stanza, turn archiving off there first.",
-        };
-    }
-
     // The survivor of an abandoned repair comes back as a cluster of one, and with that run's lock.
     private static string? FindAbandonedMember(DeploymentState state) => state.Leftovers.Locks
         .Where(held => state.Leftovers.Find(held.Run) is { OvertakenBy: not null }).Select(held => held.Node)

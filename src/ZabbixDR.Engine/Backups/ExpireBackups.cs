@@ -3,9 +3,11 @@ using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.History;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Keeping;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Backups;
@@ -34,6 +36,8 @@ public sealed class ExpireBackups
         var going = Keys(expiries);
         Sets = [.. before.Where(set => going.Contains((set.Repository, set.Label)))];
     }
+
+    private TimelinePath? PrimaryHistory { get; init; }
 
     /// <summary>The sets to remove, oldest first.</summary>
     public IReadOnlyList<PgBackRestBackup> Sets { get; }
@@ -115,7 +119,10 @@ public sealed class ExpireBackups
             wal.AddRange(report.Wal);
         }
 
-        return new ExpireBackups(deployment, request, node, expiries, wal, content.Backups);
+        return new(deployment, request, node, expiries, wal, content.Backups)
+        {
+            PrimaryHistory = content.PrimaryHistory,
+        };
     }
 
     /// <summary>Removes the sets, and verifies by info that exactly these are gone.</summary>
@@ -134,6 +141,7 @@ public sealed class ExpireBackups
         var changing = await _deployment.Nodes.ChangingAsync(_node, permit, cancellation).ConfigureAwait(false);
         var node = await SharedNode.OfAsync(changing, cancellation).ConfigureAwait(false);
         var before = await client.ReadAsync(node, _request.Repository, cancellation).ConfigureAwait(false);
+        before = PrimaryHistory is null ? before : HistoryInService.With(before, PrimaryHistory, _deployment.Topology);
         var now = await Expiry.PrepareAsync(_deployment, node, _request, before, cancellation).ConfigureAwait(false);
         if (!Keys(now).SequenceEqual(Keys(_expiries)))
         {
@@ -167,6 +175,7 @@ public sealed class ExpireBackups
         var set = ReadBackups.Only(node, backups, label);
         var others = backups.Where(other => other.Label != label
             && other.Type == PgBackRestBackupType.Full
+            && (set.IsOutsideHistory || !other.IsOutsideHistory)
             && (set.IsPastRetention || !other.IsPastRetention)
             && other.Repository == set.Repository
             && other.DatabaseId == set.DatabaseId);

@@ -37,8 +37,8 @@ internal static class KeepSoundSets
 
             // After a PostgreSQL upgrade, the last set of the old version may expire.
             var newest = all.Max(set => set.DatabaseId);
-            if (leavingSound.Exists(set => set.DatabaseId == newest)
-                && !staying.Exists(set => set.DatabaseId == newest && IsSound(set)))
+            if (leavingSound.Exists(set => set.DatabaseId == newest && !set.IsOutsideHistory)
+                && !staying.Exists(set => set.DatabaseId == newest && IsSound(set) && !set.IsOutsideHistory))
             {
                 return $"no intact set would be left in repository {repository.Key}";
             }

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation.History;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Wal;
@@ -83,7 +84,10 @@ public static class ReadBackups
 
         if (await PrimaryAsync(deployment, cancellation).ConfigureAwait(false) is { } primary)
         {
-            return (primary, await read(primary, cancellation).ConfigureAwait(false));
+            var content = await read(primary.Node, cancellation).ConfigureAwait(false);
+            var isOwn = content.Backups.All(set => set.Stanza == deployment.PgBackRest.Stanza);
+            return (primary.Node, !isOwn ? content : await HistoryInService
+                .AddAsync(deployment, primary.Identity, content, cancellation).ConfigureAwait(false));
         }
 
         var nodes = RepositoryHost.AllWithPgBackRest(deployment);
@@ -136,11 +140,11 @@ public static class ReadBackups
         $"repositories {string.Join(" and ", found.Select(set => set.Repository))} each have a set with this label",
         "Name the repository with -Repository.");
 
-    private static async Task<INode?> PrimaryAsync(DeploymentSession deployment, CancellationToken cancellation)
+    private static async Task<PrimaryNode?> PrimaryAsync(DeploymentSession deployment, CancellationToken cancellation)
     {
         try
         {
-            return (await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false)).Node;
+            return await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false);
         }
         catch (DrException)
         {

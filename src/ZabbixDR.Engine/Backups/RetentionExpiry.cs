@@ -1,5 +1,6 @@
 using System.Globalization;
 using ZabbixDR.Engine.PgBackRest.Config;
+using ZabbixDR.Engine.PgBackRest.Keeping;
 
 namespace ZabbixDR.Engine.Backups;
 
@@ -54,7 +55,7 @@ internal sealed record RetentionExpiry(IReadOnlyList<string> Sets, string? When,
         }
 
         // The oldest full backup goes when the next one alone reaches back far enough.
-        fulls.RemoveAll(set => set.IsPastRetention);
+        fulls.RemoveAll(set => set.IsPastRetention || !CountedSets.Counts(set));
         if (retention.Days is not { } days || fulls is not [var oldest, var second, ..] || !asked.Contains(oldest)
             || days > (DateTimeOffset.MaxValue - second.StoppedAt).TotalDays)
         {
@@ -66,8 +67,8 @@ internal sealed record RetentionExpiry(IReadOnlyList<string> Sets, string? When,
 
         List<PgBackRestBackup> Retained(int coming)
         {
-            var left = Without(backups, ExpiredFulls(fulls, retention, now, coming));
-            var diffs = Beyond(left.Where(set => set.Type != PgBackRestBackupType.Incr), retention.Diff, coming);
+            var left = Without(backups, CountedSets.ExpiredFulls(fulls, retention, now, coming));
+            var diffs = CountedSets.Beyond(CountedSets.Of(left, PgBackRestBackupType.Diff), retention.Diff - coming);
             return Without(left, diffs.Where(set => set.Type == PgBackRestBackupType.Diff));
         }
 
@@ -86,28 +87,14 @@ internal sealed record RetentionExpiry(IReadOnlyList<string> Sets, string? When,
             .SelectMany(retention => WithoutWal(backups, retention, coming: 0))
             .Union(backups.Where(set => set.IsPastRetention));
 
-    // By time, the newest full backup that is older than the period stays: a recovery to its beginning needs it.
-    private static IEnumerable<PgBackRestBackup> ExpiredFulls(
-        List<PgBackRestBackup> fulls, Retention retention, DateTimeOffset now, int coming) => retention.Days is { } days
-        ? fulls.Where(set => (now - set.StoppedAt).TotalDays > days).SkipLast(1)
-        : Beyond(fulls, retention.Full, coming);
-
     // Each coming backup takes one of the places.
     private static List<PgBackRestBackup> WithoutWal(
         IReadOnlyList<PgBackRestBackup> sets, Retention retention, int coming)
     {
-        var counted = sets.Where(set => retention.ArchiveType switch
-        {
-            PgBackRestBackupType.Full => set.Type == PgBackRestBackupType.Full,
-            PgBackRestBackupType.Diff => set.Type != PgBackRestBackupType.Incr,
-            _ => true,
-        }).ToList();
-        var beyond = (counted.Count + coming - retention.Archive) ?? 0;
-        return beyond <= 0 ? [] : [.. sets.TakeWhile(set => set != counted.ElementAtOrDefault(beyond))];
+        var counted = CountedSets.Of(sets, retention.ArchiveType);
+        var beyond = CountedSets.Beyond(counted, retention.Archive - coming).Count();
+        return beyond == 0 ? [] : [.. sets.TakeWhile(set => set != counted.ElementAtOrDefault(beyond))];
     }
-
-    private static IEnumerable<PgBackRestBackup> Beyond(IEnumerable<PgBackRestBackup> sets, int? places, int coming) =>
-        places is { } count ? sets.SkipLast(count - coming) : [];
 
     private static List<PgBackRestBackup> Without(
         IEnumerable<PgBackRestBackup> sets, IEnumerable<PgBackRestBackup> expired)

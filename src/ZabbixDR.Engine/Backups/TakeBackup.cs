@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.History;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Runs.Locks;
@@ -64,6 +65,7 @@ public sealed class TakeBackup
     /// <exception cref="DrException">
     /// <c>SectionMissing</c>, <c>RepositoryUnknown</c>, those of <see cref="FindPrimary"/> and
     /// <see cref="RepositoryGuard"/>, <c>RunHoldsNode</c>; <c>LockHeld</c>, unless the request allows to wait;
+    /// <c>ServerReplaced</c> and <c>TimelineStillWritten</c>, unless the request takes over;
     /// <c>BackupRoomMissing</c>, unless the request skips this check. For a set that is to be kept, also those of
     /// <see cref="RetentionGuard.RequireAsync"/>.
     /// </exception>
@@ -92,6 +94,16 @@ public sealed class TakeBackup
         if (request.WaitLimit is null)
         {
             concurrent.RequireNone(tried);
+        }
+
+        // pgBackRest reports a fault of the repository itself. If it works after all, the record stays as it is.
+        var (content, _) = await DrException.TryAsync(() => deployment.PgBackRest.ReadAsync(node, number, cancellation))
+            .ConfigureAwait(false);
+        if (content is { Repositories: [_, ..] })
+        {
+            var history = RequireInService
+                .ForBackupAsync(deployment, primary, content, request.TakesOver, tried, cancellation);
+            request = request with { History = await history.ConfigureAwait(false) };
         }
 
         var space = await BackupSpaceEstimate.ReadAsync(deployment, node, request, cancellation).ConfigureAwait(false);
@@ -273,6 +285,8 @@ public sealed class TakeBackup
         CancellationToken cancellation)
     {
         var content = await client.ReadAsync(node, request.Repository, cancellation).ConfigureAwait(false);
+        content = await HistoryInService.AddAsync(_deployment, _primary.Identity, content, cancellation)
+            .ConfigureAwait(false);
         var expiries = await Expiry.PrepareAsync(_deployment, node, request, content, cancellation)
             .ConfigureAwait(false);
         if (KeepSoundSets.Why(content.Backups, expiries) is { } why)

@@ -13,4 +13,6 @@ public sealed record PrimaryNode(INode Node, int Timeline, PgLsn Lsn, string Sys
     /// Why other servers could not be asked whether they accept writes too; empty where all others accept none.
     /// </summary>
     public IReadOnlyList<DrException> Unknown { get; init; } = [];
+
+    internal (INode Node, int Timeline, string Database) Identity => (Node, Timeline, SystemIdentifier);
 }

@@ -94,14 +94,14 @@ internal static class MissingFiles
 
         async Task<bool> IsInHistoryAsync(PgBackRestBackup set)
         {
-            if (set is not { Timeline: { } timeline, LsnStop: { } stop } || PgLsn.Parse(stop) > primary.Lsn)
+            if (set.LsnStop is not { } stop || PgLsn.Parse(stop) > primary.Lsn)
             {
                 return false;
             }
 
-            path ??= timeline >= primary.Timeline ? null : await StandbyDivergence
+            path ??= set.Timeline >= primary.Timeline ? null : await StandbyDivergence
                 .ReadHistoryAsync(deployment, node, primary.Timeline, cancellation).ConfigureAwait(false);
-            return timeline == primary.Timeline || path?.Passes(timeline, PgLsn.Parse(stop)) is true;
+            return (path ?? TimelinePath.Alone(primary.Timeline)).Has(set);
         }
     }
 

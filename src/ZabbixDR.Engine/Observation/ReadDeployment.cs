@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation.History;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.Runs.Leftovers;
 
@@ -84,7 +85,33 @@ public static class ReadDeployment
 
         using var deadline = new Deadline(deployment.Limits().Longer, cancellation);
         var backups = await ReadBackupsAsync(deployment, deadline).ConfigureAwait(false);
-        return new DeploymentState(state.Readings with { Backups = backups });
+        state = new DeploymentState(state.Readings with { Backups = backups });
+        return await CompareWithPrimaryAsync(deployment, state, deadline).ConfigureAwait(false);
+    }
+
+    // The repositories are read at the same time as the primary, and without its history.
+    private static async Task<DeploymentState> CompareWithPrimaryAsync(
+        DeploymentSession deployment, DeploymentState state, Deadline deadline)
+    {
+        if (!state.WasRead(StateParts.ServerRoles | StateParts.Backups)
+            || state is not { Primary: { Postgres.Status: { } status } primary, Backups.Value: { } content })
+        {
+            return state;
+        }
+
+        var node = deployment.Nodes.Get(primary.Name);
+        var isBehind = state.WasRead(StateParts.ServerDetails) && content.Failures is []
+            && primary.Facts.Value is { } facts && ArchiveLag.Behind(facts, content) is not [];
+        var backups = await deadline.AskAsync(primary.Name, "Reading the backups", async stop =>
+        {
+            var current = !isBehind
+                ? content
+                : await SharedReads.Anew(() => deployment.PgBackRest.ReadAsync(node, null, stop)).ConfigureAwait(false);
+            return await HistoryInService
+                .AddAsync(deployment, (node, status.Timeline, status.SystemIdentifier), current, stop)
+                .ConfigureAwait(false);
+        }).ConfigureAwait(false);
+        return backups.Value is null && !isBehind ? state : new(state.Readings with { Backups = backups });
     }
 
     private static async Task<DeploymentState> ReadAsync(
@@ -102,6 +129,8 @@ public static class ReadDeployment
             timeLimit = deployment.Limits().Longer;
         }
 
+        using var comparing = new Deadline(timeLimit + more, cancellation);
+        state = await CompareWithPrimaryAsync(deployment, state, comparing).ConfigureAwait(false);
         return state.WasRead(StateParts.All)
             ? await ReadCauses.RunAsync(deployment, state, timeLimit, cancellation).ConfigureAwait(false)
             : state;

@@ -47,6 +47,9 @@ internal sealed record Readings(DrTopology Topology, DateTimeOffset At)
     /// <summary>Only <see cref="ReadDiagnosis"/> reads it.</summary>
     public Fact<History.RecentWal> RecentWal { get; init; }
 
+    /// <summary>Only <see cref="ReadDiagnosis"/> reads them.</summary>
+    public Fact<IReadOnlyList<History.SecondWriter>> SecondWriters { get; init; }
+
     /// <summary>The listings of the repositories. They are read only if a foreign timeline is suspected.</summary>
     public Fact<IReadOnlyList<RepositoryContent>> Archives { get; init; }
 

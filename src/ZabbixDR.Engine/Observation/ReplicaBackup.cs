@@ -22,8 +22,7 @@ internal static class ReplicaBackup
         { HasPageErrors: true } => "has damaged pages",
         { IsDamaged: true } => SetDamage.Describe(set),
         { IsPastRetention: true } => "is past the retention, and the WAL after it has expired",
-        _ when set.Timeline == primary.Timeline => null,
-        { Timeline: { } own, LsnStop: { } stop } when primary.Passes(own, PgLsn.Parse(stop)) => null,
+        _ when primary.Has(set) => null,
         _ => "is not in the primary's history",
     };
 }

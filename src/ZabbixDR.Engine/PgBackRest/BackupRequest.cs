@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Keeping;
 
 namespace ZabbixDR.Engine.PgBackRest;
@@ -37,6 +38,12 @@ public sealed record BackupRequest(PgBackRestBackupType Type, int? Repository, T
 
     /// <summary>True to read all files from the primary, even if the configuration has backup-standby.</summary>
     public bool IsFromPrimary { get; init; }
+
+    /// <summary>True to put the primary in service, even if the repository has recorded another server.</summary>
+    public bool TakesOver { get; init; }
+
+    /// <summary>The record that the new set gets; null for none.</summary>
+    internal HistoryRecord? History { get; init; }
 
     /// <summary>The servers that pgBackRest must not wait for, by the N of their options pgN-*.</summary>
     internal IReadOnlyList<int> SkippedServers { get; init; } = [];

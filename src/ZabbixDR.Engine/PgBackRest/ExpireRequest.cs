@@ -23,12 +23,20 @@ public sealed record ExpireRequest(string? Label, int? Repository, TimeSpan Time
     /// <summary>The retention of <see cref="Repository"/>; null for that of pgbackrest.conf.</summary>
     internal Retention? Retention { get; init; }
 
+    /// <summary>The limits that pgBackRest gets instead, if some sets take no place in the retention.</summary>
+    internal Retention? Raised { get; init; }
+
     /// <summary>The same request with the topology's retention, if pgbackrest.conf cannot have that.</summary>
     internal ExpireRequest Counting(RepositorySettings repository) =>
         repository.KeepsBackups ? this with { Retention = Retention.Of(repository) } : this;
 
     /// <summary>The same request, with which pgBackRest removes no other set, whatever pgbackrest.conf says.</summary>
     /// <param name="walOfFulls">The number of full backups that keep their WAL; null for the file's setting.</param>
-    internal ExpireRequest Guarded(int? walOfFulls = null) =>
-        this with { Retention = Retention.Guard with { Archive = walOfFulls } };
+    internal ExpireRequest Guarded(int? walOfFulls = null) => this with
+    {
+        Retention = Raised is { Archive: not null }
+            ? Retention.Guard with { Archive = Raised.Archive, ArchiveType = Raised.ArchiveType }
+            : Retention.Guard with { Archive = walOfFulls },
+        Raised = null,
+    };
 }

@@ -55,6 +55,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
             .. request.SkippedServers.SelectMany(ServerEntry.Skipping),
             .. request.Run is { } run ? new[] { $"--annotation={BackupRequest.RunAnnotation}={run}" } : [],
             .. Annotations(request.Keep?.Annotations.Where(one => one.Value.Length > 0) ?? []),
+            .. Annotations(request.History?.Annotations ?? []),
             "--log-level-console=detail",
             "--log-level-stderr=off",
             "--log-timestamp",
@@ -436,11 +437,12 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     /// <summary>Lists all processes: id, user, start time (in UTC, as for every command), command line.</summary>
     public static ObservingCommand ListProcesses() => new("ps", "-e", "-ww", "-o", "pid=,user:32=,lstart=,args=");
 
-    /// <summary>Lists the segments in one folder of the archive.</summary>
-    public ObservingCommand ListSegments(int repository, string archive, string folder) =>
-        Query(
-            null,
-            [.. Files(repository), "--output=json", .. Quiet, "repo-ls", $"archive/{Stanza}/{archive}/{folder}"]);
+    /// <summary>Lists the segments in one folder of the archive; for null, its folders and history files.</summary>
+    public ObservingCommand ListSegments(int repository, string archive, string? folder)
+    {
+        var path = $"archive/{Stanza}/{archive}/{folder}".TrimEnd('/');
+        return Query(null, [.. Files(repository), "--output=json", .. Quiet, "repo-ls", path]);
+    }
 
     // Standard output carries only the answer, standard error the warnings and errors.
     private static string[] Quiet => ["--log-level-console=off", "--log-level-stderr=warn", ShortWait];
@@ -462,7 +464,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
         $"--stanza={Stanza}",
         .. Repository(request.Repository),
         .. request.Label is { } label ? new[] { $"--set={label}" } : [],
-        .. request.Retention?.Options(request.Repository!.Value) ?? [],
+        .. (request.Raised ?? request.Retention)?.Options(request.Repository!.Value) ?? [],
         "--log-level-console=info",
         "--log-level-stderr=off",
         "--log-timestamp",

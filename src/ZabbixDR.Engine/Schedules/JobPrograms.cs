@@ -63,7 +63,8 @@ internal sealed class JobPrograms(DeploymentSession deployment)
         var database = ShellQuoting.Quote([deployment.Topology.Postgres!.Database]);
         var functions = $"configuration={configuration} stanza={stanza} database={database}\n"
             + $"faults_program={ShellQuoting.Quote([NodeScript.Read("repository-faults.awk")])}\n"
-            + $"missing_key={SetDamage.Key}\n{MissingFiles.Function}\n{NodeScript.Read("backup-jobs.sh")}\n";
+            + $"missing_key={SetDamage.Key}\n{MissingFiles.Function}\n{NodeScript.Read("backup-jobs.sh")}\n"
+            + $"{HistoryJobs.Functions(deployment.Layout.HasPatroni)}\n";
         if (RepositoryHost.ReachedBy(deployment.Topology, host.Node.Definition).Any(one => one.KeepsBackups))
         {
             functions += $"{KeepingJobs.Functions}\n";
@@ -99,6 +100,7 @@ internal sealed class JobPrograms(DeploymentSession deployment)
             }
 
             var work = job == DrScheduledJob.Verify ? Verify(node, repository) : BackUp(node, repository, job);
+            work = $"{InService(node, repository)} && {work}";
             lines.Add(repository.Mount is null ? work : $"{Mounted(repository)} && {work}");
         }
 
@@ -128,6 +130,14 @@ internal sealed class JobPrograms(DeploymentSession deployment)
         }
     }
 
+    private string InService(INode node, RepositorySettings repository)
+    {
+        var (commands, number) = (deployment.PgBackRest.On(node), repository.Number);
+        var history = repository.Host is null ? AsUser(HistoryJobs.ReadHistory(deployment.Topology.Postgres!)) : "";
+        var files = ShellQuoting.Quote(["as_user", commands.User, .. commands.OnFiles(number)]);
+        return ShellQuoting.Quote(["in_service", $"{number}", AsUser(commands.Info(number)), files, history]);
+    }
+
     private string BackUp(INode node, RepositorySettings repository, DrScheduledJob job)
     {
         var type = job == DrScheduledJob.FullBackup ? PgBackRestBackupType.Full : PgBackRestBackupType.Diff;
@@ -135,16 +145,18 @@ internal sealed class JobPrograms(DeploymentSession deployment)
         var plain = new ExpireRequest(null, repository.Number, ExpireRequest.DefaultTimeLimit);
         var commands = deployment.PgBackRest.On(node);
         var info = AsUser(commands.Info(repository.Number));
-        var dryRun = AsUser(commands.TryExpire(plain.Counting(repository)));
+        var limits = string.Join(' ', plain.Counting(repository).Retention?.Options(repository.Number) ?? []);
+        var dryRun = $"{AsUser(commands.TryExpire(plain))} $limits";
         var annotate = AsUser(commands.Annotate(repository.Number));
         var expire = repository.KeepsBackups
             ? KeepingJobs.Expire(repository, info, dryRun, AsUser(commands.Expire(plain.Guarded())), annotate)
-            : $"keeps_nothing {repository.Number} && {AsUser(commands.Expire(plain))}";
+            : $"keeps_nothing {repository.Number} && {AsUser(commands.Expire(plain))} $limits";
         var manifest = AsUser(commands.ReadManifest(repository.Number, "@label@"));
         var catalog = repository.Host is null ? AsUser(MissingFiles.ListCatalog(deployment.Topology.Postgres!)) : "";
         var backup = AsUser(commands.Backup(request));
         var keeping = repository.KeepsBackups ? $"{repository.Number}" : "";
-        return ShellQuoting.Quote(["back_up", backup, info, expire, dryRun, manifest, catalog, annotate, keeping]);
+        return $"limits='{limits}' && "
+            + ShellQuoting.Quote(["back_up", backup, info, expire, dryRun, manifest, catalog, annotate, keeping]);
     }
 
     private string Verify(INode node, RepositorySettings repository)

@@ -5,8 +5,12 @@ failed=0
 # Only the running primary takes backups. It is asked itself, so that they go on after a failover.
 primary_only() {
     systemctl is-active --quiet "$1" || not_now "$1 does not run here, so this node is not the primary"
-    answer=$(eval "$2" 2>&1) || not_now "PostgreSQL does not answer: $answer"
-    [ "$answer" = f ] || not_now "this node is a replica"
+    # psql's warnings go to the log, and are no part of its answer.
+    case $(eval "$2") in
+    f) ;;
+    t) not_now "this node is a replica" ;;
+    *) echo "ERROR: it is unknown whether this node is the primary: PostgreSQL does not answer." && exit 1 ;;
+    esac
 }
 
 # After a boot, several jobs can be due at once. A full backup would stand back for a differential one, and not be taken
@@ -69,6 +73,7 @@ back_up() {
     esac
     info=$(eval "$2" | with_missing_as_error)
     order=$(printf '%s\n' "$info" | grep -o '"error":[a-z]*' | sed 's/.*://; s/null/false/' | uniq | tr '\n' ' ')
+    [ -z "$order" ] || record_history "$info" "$7" || { failed=1 && return; }
     case $order in
     *'true ') failed=1 && echo "ERROR: the new backup has page errors: the database is damaged. Nothing was expired." && return ;;
     '') failed=1 && echo "ERROR: the new backup cannot be read. Nothing was expired." && return ;;
@@ -77,6 +82,7 @@ back_up() {
     # Any full backup may become a weekly, monthly or yearly one. The last argument is a repository that keeps those.
     stop=$(printf '%s\n' "$info" | grep -oE '"stop":[0-9]+' | tail -n 1)
     case ${8:+$label} in *F) record_set "$8" "$label" "${stop#*:} - -" ;; esac
+    raise_limits "$info" "$4" || { failed=1 && return; }
     case $order in
     'false ') ;;
     *) oldest_kept_is_valid "$4" "$info" || {

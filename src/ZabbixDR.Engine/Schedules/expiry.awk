@@ -1,24 +1,8 @@
 # Plans the expiry of a repository that keeps backups. KeptSets, ExpiryPlan and RetentionRecord have the same rules.
-# Input: the JSON of pgbackrest info for the repository, with one token on each line.
+# It follows info-sets.awk.
 # Variables: rules (such as repo=1,full=2,monthly=12), now (Unix time), due (the labels that the retention has passed),
 # and has_archive (1 if pgbackrest.conf has a retention for WAL).
 # Output: one step on each line: annotate or expire, and its options.
-
-$0 == "{" || $0 == "[" {
-    name[++depth] = ""
-    is_value = 0
-    if (depth == 4 && name[2] == "backup") sets++
-    next
-}
-$0 == "}" || $0 == "]" { depth--; next }
-$0 == ":" { name[depth] = text; is_value = 1; next }
-{
-    text = $0
-    gsub(/^"|"$/, "", text)
-    if (is_value && depth >= 4 && name[2] == "backup") field[sets, depth == 4 ? name[4] : name[4] "." name[5]] = text
-    is_value = 0
-}
-
 function fail(reason) {
     print "ERROR: " reason " Nothing was expired."
     exit 1
@@ -62,10 +46,16 @@ function keep_marked(set,    until, needed) {
     for (needed = label[set]; needed in prior; needed = prior[needed]) kept[needed] = 1
 }
 
-function keep_periods(tier,    set, period, first, other, newer) {
+# A set outside the history in service takes no other set's place. But it stays: a rollback must not cost kept backups.
+function keep_periods(tier) {
+    keep_first_sets(tier, 1)
+    keep_first_sets(tier, 0)
+}
+
+function keep_first_sets(tier, with_outside,    set, period, first, other, newer) {
     for (set = 1; set <= sets; set++) {
         if (field[set, "type"] != "full" || field[set, "error"] == "true") continue
-        if ((set, "annotation.zabbixdr-missing-files") in field) continue
+        if ((set, "annotation.zabbixdr-missing-files") in field || (!with_outside && is_outside(set, path))) continue
         period = period_of(tier, stop[set])
         if (period <= period_of(tier, now) && (!(period in first) || stop[set] < stop[first[period]])) first[period] = set
     }
@@ -126,6 +116,7 @@ END {
     }
     for (set = 1; set <= sets; set++) if ((set, "annotation.zabbixdr-keep") in field) keep_marked(set)
     heed_record()
+    read_history(recorded_history(), path)
     keep_periods("weekly")
     keep_periods("monthly")
     keep_periods("yearly")

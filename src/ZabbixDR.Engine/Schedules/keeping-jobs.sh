@@ -11,10 +11,8 @@ plan_expiry() {
         ;;
     esac
     due=$(printf '%s\n' "$3" | sed -n 's/.* remove expired backup \([0-9FDI_-]*\)$/\1/p' | tr '\n' ' ')
-    repository=${1#repo=}
-    has_archive=$(printf '%s\n' "$3" | grep -c "command begin.* --repo${repository%%,*}-retention-archive=")
-    printf '%s\n' "$4" | grep -aoE '"([^"\\]|\\.)*"|[][{}:]|[^][{}:,"[:space:]]+' |
-        awk -v rules="$1" -v now="$2" -v due="$due" -v has_archive="$has_archive" "$expiry_program"
+    has_archive=$(printf '%s\n' "$3" | grep -c "command begin.* --repo$repository-retention-archive=")
+    read_sets "$4" "$expiry_program" -v rules="$1" -v now="$2" -v due="$due" -v has_archive="$has_archive"
 }
 
 # The command accepts page errors by an option that versions before 2.60 do not know, and warn about.
@@ -30,14 +28,15 @@ run_expire() {
 expire_unkept() {
     report=$(eval "$3") || { printf '%s\n' "$report" && return 1; }
     last_step=
+    # Each removal applies the retention of WAL too, so it needs the raised one.
+    wal_limit=$(printf '%s\n' "$limits" | grep -oE ' --repo[0-9]+-retention-archive=.*')
     while steps=$(plan_expiry "$1" "$(date +%s)" "$report" "$(eval "$2")"); do
         step=$(printf '%s\n' "$steps" | head -n 1)
         [ "$step" != "$last_step" ] || { echo "ERROR: pgBackRest's $step had no effect." && return 1; }
-        repository=${1%%,*}
-        case $step in 'expire --set='*F) record_set "${repository#repo=}" "${step#*=}" expired ;; esac
+        case $step in 'expire --set='*F) record_set "$repository" "${step#*=}" expired ;; esac
         case $step in
         annotate*) eval "$5 ${step#annotate}" || return 1 ;;
-        *) run_expire "$4 ${step#expire}" || return 1 ;;
+        *) run_expire "$4 ${step#expire}$wal_limit" || return 1 ;;
         esac
         [ "$step" != "$steps" ] || return 0
         last_step=$step

@@ -121,6 +121,13 @@ public sealed record PgBackRestBackup
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfEarlierDatabase { get; init; }
 
+    /// <summary>
+    /// True if the server in service cannot be recovered from the set: another server took it, or a recovery has gone
+    /// back to before it. Such a set takes no place in the retention, and counts for no check.
+    /// </summary>
+    [JsonIgnore]
+    public bool IsOutsideHistory { get; init; }
+
     /// <summary>Whether the set is kept beyond the retention period.</summary>
     [JsonIgnore]
     public bool IsKept => KeptAs != PgBackRestKeep.None;

@@ -15,7 +15,7 @@ namespace ZabbixDR.Engine.Tests.Schedules;
 /// <summary>
 /// The program of pgBackRest's jobs, as a node gets it, with other programs in place of the node's own.
 /// </summary>
-public sealed class JobProgramTests : IDisposable
+public sealed partial class JobProgramTests : IDisposable
 {
     private const string KeepsBackups = "repository: { type: posix, path: /r, retention: { full: 2, keep: true } }";
     private const string EmptyStanza =
@@ -27,7 +27,7 @@ public sealed class JobProgramTests : IDisposable
     public JobProgramTests()
     {
         _programs.Add("systemctl", "exit 0");
-        _programs.Add("psql", "echo f");
+        AddPsql("echo f");
         File.WriteAllText(InFolder("manifest"), MissingFilesTests.Manifest("10"));
         SetSets("false");
     }
@@ -47,7 +47,7 @@ public sealed class JobProgramTests : IDisposable
     {
         Assert.Equal(0, await RunAsync());
 
-        Assert.Equal(["backup", "info", "expire"], Calls.Split('\n')[..^1]);
+        Assert.Equal(["info", "backup", "info", "expire"], Calls.Split('\n')[..^1]);
         Assert.Matches("^begun [0-9]+ [0-9]+\n(.*\n)*ended [0-9]+ 0\n$", Log);
     }
 
@@ -58,7 +58,7 @@ public sealed class JobProgramTests : IDisposable
         Assert.Equal(75, await RunAsync());
         Assert.Contains("this node is a replica", Log, StringComparison.Ordinal);
 
-        _programs.Add("psql", "echo f");
+        AddPsql("echo f");
         _programs.Add("systemctl", "exit 3");
         Assert.Equal(75, await RunAsync());
         Assert.Contains("patroni.service does not run here", Log, StringComparison.Ordinal);
@@ -174,7 +174,7 @@ public sealed class JobProgramTests : IDisposable
 
         Assert.Equal(1, await RunAsync());
 
-        Assert.Equal($"backup\ninfo\n{call}", Calls);
+        Assert.Equal($"info\nbackup\ninfo\n{call}", Calls);
         Assert.Contains(message, Log, StringComparison.Ordinal);
     }
 
@@ -237,7 +237,7 @@ public sealed class JobProgramTests : IDisposable
             """);
 
         Assert.Equal(0, await RunAsync());
-        Assert.Equal(["backup", "--no-backup-standby", "info", "expire"], Calls.Split('\n')[..^1]);
+        Assert.Equal(["info", "backup", "--no-backup-standby", "info", "expire"], Calls.Split('\n')[..^1]);
     }
 
     [Fact]
@@ -338,8 +338,8 @@ public sealed class JobProgramTests : IDisposable
     // The timer's state is "running" only if it has started the job.
     [Theory]
     [InlineData("running", 20, 0)]
-    [InlineData("running", 4000, 75)]
-    [InlineData("waiting", 20, 75)]
+    [InlineData("running", 4000, 1)]
+    [InlineData("waiting", 20, 1)]
     public async Task Only_a_job_that_its_timer_starts_just_after_a_boot_waits_for_PostgreSQL(
         string timer, int uptime, int code)
     {
@@ -349,7 +349,7 @@ public sealed class JobProgramTests : IDisposable
             "psql",
             $$"""
             [ "$(grep -cs . {{InFolder("waits")}})" = 3 ] || { echo 'the database system is starting up'; exit 2; }
-            case $* in *pg_stat_wal_receiver*) echo t ;; *) echo f ;; esac
+            case $* in *pg_stat_wal_receiver*) echo t ;; *pg_control_system*) echo 00000001 1 ;; *) echo f ;; esac
             """);
         var started = long.Parse(File.ReadAllText("/proc/1/stat").Split(") ")[1].Split(' ')[19], null) / 100;
         File.WriteAllText(InFolder("uptime"), $"{started + uptime}.00 0.00\n");
@@ -357,7 +357,7 @@ public sealed class JobProgramTests : IDisposable
         await File.WriteAllTextAsync(InFolder("program"), program);
 
         Assert.Equal(code, _programs.Run(["sh", InFolder("program"), "full-backup"]).Code);
-        Assert.Equal(code == 0, Calls.StartsWith("backup", StringComparison.Ordinal));
+        Assert.Equal(code == 0, Calls.StartsWith("info\nbackup", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -428,7 +428,7 @@ public sealed class JobProgramTests : IDisposable
             $"""
             cd {_folder.FullName}
             case $* in
-            *--repo1-retention-full=2*--dry-run*) exec cat dry-run ;;
+            *--dry-run*--repo1-retention-full=2*) exec cat dry-run ;;
             *' info') exec cat info ;;
             *' backup') exit ;;
             *repo-get*) exec cat manifest ;;

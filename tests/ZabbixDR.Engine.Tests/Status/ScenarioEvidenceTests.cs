@@ -158,7 +158,7 @@ public sealed class ScenarioEvidenceTests
 
     [Theory]
     [InlineData("000000020000000000000009", true)]
-    [InlineData("000000020000000000000004", false)]
+    [InlineData("000000020000000000000008", false)]
     public void The_repository_must_have_the_WAL_that_the_archiver_reports(string arrived, bool isHealthy)
     {
         var state = s_healthy.WhereFacts(A, facts => facts with
@@ -167,10 +167,13 @@ public sealed class ScenarioEvidenceTests
             Archiver = facts.Archiver with
             {
                 LastArchivedWal = "000000020000000000000009",
-                LastArchivedTime = Now.AddMinutes(-1),
+                LastArchivedTime = Now.AddSeconds(-1),
             },
         });
-        var content = state.Backups.Value! with { Databases = [new(1, 1, Database, arrived)] };
+        var content = state.Backups.Value! with
+        {
+            Databases = [new(1, 1, Database, "000000020000000000000009"), new(2, 1, Database, arrived)],
+        };
 
         Assert.Equal(isHealthy, JudgeScenario.Of(new(state.Readings with { Backups = new(content) })).IsHealthy);
     }

@@ -69,7 +69,7 @@ internal static class Repositories
             return Verdict.Fail(null, expected, "none", missing.Finding, missing.Remedy ?? Remedy);
         }
 
-        var sets = state.Backups.Value?.BackupsOf(Database(state)).ToList() ?? [];
+        var sets = state.Backups.Value?.InServiceOf(Database(state)).ToList() ?? [];
         var hasDamaged = sets.Exists(set => set is { IsDamaged: true, IsPastRetention: false });
         var (finding, remedy) = (hasDamaged, sets.Exists(set => set.IsPastRetention)) switch
         {

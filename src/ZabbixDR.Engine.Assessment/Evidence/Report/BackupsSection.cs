@@ -102,7 +102,9 @@ internal static class BackupsSection
 
     private static Html[] Row(PgBackRestBackup set) =>
     [
-        $"<code>{set.Label}</code> {Html.If(set.IsDamaged, Tone.Bad.Tag("Damaged"))}",
+        $"<code>{set.Label}</code> {(set.IsOutsideHistory
+            ? Tone.Plain.Tag("Outside the history")
+            : Html.If(set.IsDamaged, Tone.Bad.Tag("Damaged")))}",
         $"{set.Type.ToString()}{Html.If(set.IsOfEarlierDatabase, $" {Tone.Plain.Tag("Earlier database")}")}",
         $"{set.Repository}",
         $"{set.StoppedAt}",

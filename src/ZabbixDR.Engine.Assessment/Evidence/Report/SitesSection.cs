@@ -100,7 +100,7 @@ internal static class SitesSection
             _ => repository.Path,
         };
         var newest = ClockSkew.NewestFirst(facts.Backups, set => set.StoppedAt, facts.At)
-            .FirstOrDefault(set => set.Repository == repository.Number);
+            .FirstOrDefault(set => set.Repository == repository.Number && !set.IsOutsideHistory);
         var (kind, text) = newest switch
         {
             _ when ClockSkew.IsInFuture(newest?.StoppedAt, facts.At) => ("bad", "backup dated in the future"),

@@ -19,6 +19,9 @@ internal sealed record Expiry(ExpireRequest Request, ExpireReport Report, Expiry
     /// <summary>The set that first gets a copy of the recorded retention; null if none needs one.</summary>
     public (PgBackRestBackup Set, RetentionRecord Record)? Copy { get; init; }
 
+    /// <summary>The set that first gets the record of the history in service, whose holder is removed.</summary>
+    public (PgBackRestBackup Set, HistoryRecord Record)? History { get; init; }
+
     /// <summary>The sets that will be removed.</summary>
     public IEnumerable<(int Repository, string Label)> Sets =>
         Plan?.Expiring.Select(set => (set.Repository, set.Label)) ?? Report.Sets;
@@ -29,6 +32,7 @@ internal sealed record Expiry(ExpireRequest Request, ExpireReport Report, Expiry
     private IEnumerable<(PgBackRestBackup Set, IReadOnlyList<(string, string)> Values)> Annotations =>
     [
         .. Copy is var (holder, record) ? new[] { (holder, record.Annotations) } : [],
+        .. History is var (heir, history) ? new[] { (heir, history.Annotations) } : [],
         .. (Plan?.ToAnnotate ?? []).Select(set => (set, KeepMark.PastRetention)),
     ];
 
@@ -57,14 +61,16 @@ internal sealed record Expiry(ExpireRequest Request, ExpireReport Report, Expiry
             }
         }
 
-        if (request.Label is not null || (!repositories.Exists(one => one.KeepsBackups) && !sets.Any(IsKeptHere)))
+        var needsOwnLimits = repositories.Exists(one => one.KeepsBackups) || sets.Any(IsKeptHere)
+            || (request.Repository is null && !sets.All(CountedSets.Counts));
+        if (request.Label is not null || !needsOwnLimits)
         {
-            var report = await client.TryExpireAsync(node, request, cancellation).ConfigureAwait(false);
+            (request, var report) = await TryAsync(request).ConfigureAwait(false);
             var kept = RequireRead(content, report.Sets.Select(set => set.Repository)).FirstOrDefault(
                 set => report.Sets.Contains((set.Repository, set.Label)) && IsRefused(set, request));
             var copy = RetentionRecord.ToCopy(sets, request.Repository, request.Label);
             return kept is null
-                ? [new(request, report, null) { Copy = copy }]
+                ? [new Expiry(request, report, null) { Copy = copy }.KeepingHistory(sets)]
                 : throw KeepErrors.BackupKept(node.Name, request, kept);
         }
 
@@ -72,17 +78,33 @@ internal sealed record Expiry(ExpireRequest Request, ExpireReport Report, Expiry
         var reached = RepositoryHost.ReachedBy(deployment.Topology, node.Definition);
         foreach (var repository in request.Repository is null ? reached : repositories)
         {
-            var own = (request with { Repository = repository.Number }).Counting(repository);
-            var report = await client.TryExpireAsync(node, own, cancellation).ConfigureAwait(false);
+            var (own, report) = await TryAsync((request with { Repository = repository.Number }).Counting(repository))
+                .ConfigureAwait(false);
             var number = repository.Number;
             var plan = Readable(node, new ExpiryPlan(number, RequireRead(content, number), report));
             var isStepwise = repository.KeepsBackups || plan.Sets.Any(IsKeptHere);
+            var expiry = new Expiry(own, report, isStepwise ? plan : null) { Copy = plan.ToRecord(repository) };
             expiries.Add(isStepwise && report.HasUnlistedSet
                 ? throw KeepErrors.BackupInfoOutdated(node.Name, number)
-                : new(own, report, isStepwise ? plan : null) { Copy = plan.ToRecord(repository) });
+                : expiry.KeepingHistory(sets));
         }
 
         return expiries;
+
+        // The removal of a named set applies the retention of WAL too.
+        async Task<(ExpireRequest, ExpireReport)> TryAsync(ExpireRequest asked)
+        {
+            var report = await client.TryExpireAsync(node, asked, cancellation).ConfigureAwait(false);
+            var left = sets.Where(set => set.Repository == asked.Repository
+                && (asked.Label is null || !report.Sets.Contains((set.Repository, set.Label)))).ToList();
+            if (left.TrueForAll(CountedSets.Counts))
+            {
+                return (asked, report);
+            }
+
+            asked = asked with { Raised = CountedSets.Raise(report.RetentionOf(left[0].Repository), left, Clock.Now) };
+            return (asked, await client.TryExpireAsync(node, asked, cancellation).ConfigureAwait(false));
+        }
 
         bool IsKeptHere(PgBackRestBackup set) => set.IsKept && set.Repository == (request.Repository ?? set.Repository);
     }
@@ -132,6 +154,15 @@ internal sealed record Expiry(ExpireRequest Request, ExpireReport Report, Expiry
             var content = await client.ReadAsync(node, Plan!.Repository, cancellation).ConfigureAwait(false);
             return Readable(node, Plan.With(RequireRead(content, Plan.Repository)));
         }
+    }
+
+    private Expiry KeepingHistory(IReadOnlyList<PgBackRestBackup> all)
+    {
+        var left = all.ExceptBy(Sets, set => (set.Repository, set.Label)).ToList();
+        return Request.Repository is { } number && HistoryRecord.In(all, number) is { } record
+            && HistoryRecord.In(left, number) != record && HistoryRecord.HolderIn(left, number) is { } heir
+                ? this with { History = (heir, record) }
+                : this;
     }
 
     private ExpireRequest Removal(PgBackRestBackup set) => Request.Guarded() with { Label = set.Label };

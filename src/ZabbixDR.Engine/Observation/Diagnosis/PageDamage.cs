@@ -66,7 +66,7 @@ internal static class PageDamage
 
         return
         [
-            .. from set in state.Backups.Value?.BackupsOf(status.SystemIdentifier) ?? []
+            .. from set in state.Backups.Value?.InServiceOf(status.SystemIdentifier) ?? []
                let isFromStandby = set.Options?.GetValueOrDefault("backup-standby") == "true"
                where set.Timeline == status.Timeline && isFromStandby != isPrimary
                orderby set.StoppedAt

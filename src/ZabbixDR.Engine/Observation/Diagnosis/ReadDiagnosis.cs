@@ -35,7 +35,10 @@ public static class ReadDiagnosis
             null, "Reading the journals of runs", stop => DueBackups.ReadAsync(deployment, state, stop));
         var runs = RunDiagnosis.ReadAsync(deployment, state, limit, cancellation);
         var wal = state.Primary is null ? Task.FromResult<Fact<RecentWal>>(default) : ReadWalAsync(state, deadline);
-        await Task.WhenAll(histories, nodes, servers, values, alerts, runs, labels, due, wal).ConfigureAwait(false);
+        var writers = deadline.AskAsync(
+            null, "Looking for a second writer", stop => SecondWriter.FindAsync(deployment, state, [], stop));
+        await Task.WhenAll(histories, nodes, servers, values, alerts, runs, labels, due, wal, writers)
+            .ConfigureAwait(false);
         var withClocks = (await nodes.ConfigureAwait(false))
             .Select(async node => WithClock(node, await clocks[node.Name].ConfigureAwait(false)));
         var diagnosed = new DeploymentState(state.Readings with
@@ -43,6 +46,7 @@ public static class ReadDiagnosis
             Nodes = await Task.WhenAll(withClocks).ConfigureAwait(false),
             BackupHistory = await labels.ConfigureAwait(false),
             DueBackups = await due.ConfigureAwait(false),
+            SecondWriters = await writers.ConfigureAwait(false),
             Servers = await servers.ConfigureAwait(false),
             Collection = await values.ConfigureAwait(false),
             Alerts = await alerts.ConfigureAwait(false),

@@ -14,7 +14,7 @@ internal static class ReadLostFiles
     public static async Task<DeploymentState> RunAsync(
         DeploymentSession deployment, DeploymentState state, Deadline deadline)
     {
-        var sets = state.Backups.Value?.BackupsOf(state.Primary?.Postgres.Status?.SystemIdentifier) ?? [];
+        var sets = state.Backups.Value?.InServiceOf(state.Primary?.Postgres.Status?.SystemIdentifier) ?? [];
         var files = string.Join(',', sets.SelectMany(set => set.MissingFiles).Distinct());
         if (files.Length == 0 || state.Topology.Postgres is not { MonitorUser: null, Database: var database })
         {

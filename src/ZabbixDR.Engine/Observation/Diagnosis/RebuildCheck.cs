@@ -95,8 +95,7 @@ internal sealed record RebuildCheck(string? Divergence, string? BackupFault, str
 
         // WAL from before the oldest backup within the retention has expired in the archive, and no recovery needs it.
         // After a rollback to a kept set, all WAL since that set is needed until the next backup.
-        var last = sets.Where(set => set is { Timeline: { } timeline, LsnStop: { } stop }
-            && wal.Path.Passes(timeline, PgLsn.Parse(stop))).MaxBy(set => set.StoppedAt);
+        var last = sets.Where(wal.Path.Has).MaxBy(set => set.StoppedAt);
         var oldest = sets.Where(set => !set.IsPastRetention || set == last).Min(wal.FirstOf);
         var needed = RepositoryRules.Unread(state).Any() ? 0 : oldest ?? long.MaxValue;
         var lacking = own.Where(one => one.Number >= needed && wal.Lacks(one)).Order().ToList();

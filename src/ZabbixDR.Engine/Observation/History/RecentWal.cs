@@ -39,8 +39,8 @@ internal sealed record RecentWal(ArchiveConflict? Conflict, IReadOnlyList<Recent
 
         var node = deployment.Nodes.Get(primary.Name);
         var newest = state.Backups.Value.UsableBackupsOf(status.SystemIdentifier).LastOrDefault();
-        var path = await ReadPathAsync(deployment, node, status.Timeline, newest, cancellation).ConfigureAwait(false)
-            ?? TimelinePath.Alone(status.Timeline);
+        var path = await HistoryInService.ReadPathAsync(deployment, node, status.Timeline, newest, cancellation)
+            .ConfigureAwait(false);
         var files = await deployment.Postgres.GetWaitingWalAsync(node, cancellation).ConfigureAwait(false);
         var waiting = files.Select(file => file.Name).ToHashSet(StringComparer.Ordinal);
         var oldest = waiting.Min(name => WalSegment.Parse(name, facts.SegmentSize));
@@ -59,28 +59,11 @@ internal sealed record RecentWal(ArchiveConflict? Conflict, IReadOnlyList<Recent
             Task.WhenAll(
                 from own in state.Backups.Value!.Databases
                 let set = state.Backups.Value.UsableBackupsOf(database).LastOrDefault(
-                    one => one is { Timeline: { } timeline } && one.Repository == own.Repository
-                        && one.DatabaseId == own.Id && path.Timelines.Contains(timeline)
-                        && (timeline == path.Timeline || path.Passes(timeline, PgLsn.Parse(one.LsnStop!))))
+                    one => one.Repository == own.Repository && one.DatabaseId == own.Id && path.Has(one))
                 where set is not null && own.LastSegment is not null
                 let open = path.At(position.Position / size, size)
                 let folders = Folders(path, size, set, own.LastSegment!, [waiting, open])
                 select deployment.PgBackRest.ListFoldersAsync(node, set, folders, path, cancellation));
-    }
-
-    // pg_wal may have been emptied for pg_resetwal. The archive has the history file too.
-    private static async Task<TimelinePath?> ReadPathAsync(
-        DeploymentSession deployment, INode node, int timeline, PgBackRestBackup? set, CancellationToken cancellation)
-    {
-        if (timeline == 1 || set is null)
-        {
-            return null;
-        }
-
-        var read = deployment.PgBackRest.On(node)
-            .ReadHistory(set.Repository, $"{set.DatabaseVersion}-{set.DatabaseId}", timeline);
-        return await StandbyDivergence.ReadHistoryAsync(deployment, node, timeline, cancellation).ConfigureAwait(false)
-            ?? TimelinePath.Parse((await node.RunAsync(read, cancellation).ConfigureAwait(false)).Output, timeline);
     }
 
     // The folders from the set to the end of the archive, and those in which the server's own WAL may collide.

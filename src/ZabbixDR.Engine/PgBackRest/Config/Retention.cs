@@ -60,20 +60,23 @@ internal sealed record Retention(int? Full, int? Days, int? Diff)
     public static Retention InFileOf(RepositorySettings repository) => repository.KeepsBackups ? Guard : Of(repository);
 
     /// <summary>Reads the retention that a command applies: expire, or backup with its own expiry.</summary>
-    public static Retention In(ConfigurationText text, string stanza, int repository, string command = "expire")
+    public static Retention In(ConfigurationText text, string stanza, int repository, string command = "expire") =>
+        Of(name => text.InEffect(stanza, command, $"repo{repository}-retention-{name}"));
+
+    /// <summary>Reads a retention from pgBackRest's options, by the part of their names after "retention-".</summary>
+    public static Retention Of(Func<string, string?> option)
     {
-        string? Option(string name) => text.InEffect(stanza, command, $"repo{repository}-retention-{name}");
         int? Number(string name) =>
-            int.TryParse(Option(name), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+            int.TryParse(option(name), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 
         var (full, diff) = (Number("full"), Number("diff"));
-        var type = Option("archive-type") switch
+        var type = option("archive-type") switch
         {
             "diff" => PgBackRestBackupType.Diff,
             "incr" => PgBackRestBackupType.Incr,
             _ => PgBackRestBackupType.Full,
         };
-        var retention = Option("full-type") == "time" ? new Retention(null, full, diff) : new(full, null, diff);
+        var retention = option("full-type") == "time" ? new Retention(null, full, diff) : new(full, null, diff);
         return retention with
         {
             // src/config/load.c.
@@ -86,7 +89,8 @@ internal sealed record Retention(int? Full, int? Days, int? Diff)
     public IEnumerable<string> Options(int repository)
     {
         var prefix = $"--repo{repository}-retention";
-        string[] archive = Archive is null ? [] : [$"{prefix}-archive={Archive}", $"{prefix}-archive-type=full"];
+        var type = $"{ArchiveType}".ToLowerInvariant();
+        string[] archive = Archive is null ? [] : [$"{prefix}-archive={Archive}", $"{prefix}-archive-type={type}"];
         return
         [
             $"{prefix}-full={Full ?? Days ?? Unlimited}",

@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.PgBackRest.Wal;
+
 namespace ZabbixDR.Engine.PgBackRest.Info;
 
 /// <summary>The content of a stanza's repositories.</summary>
@@ -13,6 +15,9 @@ public sealed record StanzaContent(IReadOnlyList<PgBackRestBackup> Backups, IRea
 
     /// <summary>The databases of each repository. A major upgrade adds one.</summary>
     internal IReadOnlyList<StanzaDatabase> Databases { get; init; } = [];
+
+    /// <summary>The primary's history, by which the sets are marked; null if only the records have marked them.</summary>
+    internal TimelinePath? PrimaryHistory { get; init; }
 
     /// <summary>The content of several repositories together.</summary>
     internal static StanzaContent Of(IReadOnlyCollection<StanzaContent> parts) => new(
@@ -34,12 +39,12 @@ public sealed record StanzaContent(IReadOnlyList<PgBackRestBackup> Backups, IRea
                 && (other.Label == set.Prior || set.References.Contains(other.Label))));
 
     /// <summary>
-    /// The sets from which a recovery to the present would start: those of the database that are not damaged, and
-    /// are not past the retention.
+    /// The sets from which a recovery to the present would start: those of the history in service that are not
+    /// damaged, and are not past the retention.
     /// </summary>
     /// <param name="systemIdentifier">The database; null for the newest one of each repository.</param>
     internal IEnumerable<PgBackRestBackup> UsableBackupsOf(string? systemIdentifier) =>
-        BackupsOf(systemIdentifier).Where(set => !set.IsPastRetention && !IsDamaged(set, Backups));
+        InServiceOf(systemIdentifier).Where(set => !set.IsPastRetention && !IsDamaged(set, Backups));
 
     /// <summary>
     /// The newest set past the retention, if it is known that no usable set is left; otherwise null. What was committed
@@ -49,9 +54,14 @@ public sealed record StanzaContent(IReadOnlyList<PgBackRestBackup> Backups, IRea
     internal PgBackRestBackup? LastResortOf(string? systemIdentifier) =>
         Failures.Count > 0 || UsableBackupsOf(systemIdentifier).Any()
             ? null
-            : BackupsOf(systemIdentifier).Where(set => !IsDamaged(set, Backups)).MaxBy(set => set.StoppedAt);
+            : InServiceOf(systemIdentifier).Where(set => !IsDamaged(set, Backups)).MaxBy(set => set.StoppedAt);
 
-    /// <summary>The sets of a database, including damaged ones.</summary>
+    /// <summary>The sets of the history in service, including damaged ones.</summary>
+    /// <param name="systemIdentifier">The database; null for the newest one of each repository.</param>
+    internal IEnumerable<PgBackRestBackup> InServiceOf(string? systemIdentifier) =>
+        BackupsOf(systemIdentifier).Where(set => !set.IsOutsideHistory);
+
+    /// <summary>All sets of a database. pgBackRest restores the newest of these, whatever its history is.</summary>
     /// <param name="systemIdentifier">The database; null for the newest one of each repository.</param>
     internal IEnumerable<PgBackRestBackup> BackupsOf(string? systemIdentifier) => Backups.Where(
         set => set.SystemIdentifier == (systemIdentifier ?? set.SystemIdentifier)

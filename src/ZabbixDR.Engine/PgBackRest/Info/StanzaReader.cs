@@ -120,7 +120,8 @@ internal sealed class StanzaReader(PgBackRestCommands commands, INode node)
 
         var readable = document.Repo.Where(part => part.Status.Code is StanzaStatus.Ok or StanzaStatus.NoBackup);
         var repositories = document.Name == commands.Stanza ? commands.Repositories : [];
-        var sets = KeptSets.Describe(InfoReader.Backups(document, node.Name), repositories, Clock.Now);
+        var marked = HistoryRecord.Mark(InfoReader.Backups(document, node.Name), primary: null);
+        var sets = KeptSets.Describe(marked, repositories, Clock.Now);
         return new StanzaContent(sets, failures)
         {
             Repositories = [.. readable.Select(part => part.Key)],

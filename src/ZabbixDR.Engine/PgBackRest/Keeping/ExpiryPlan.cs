@@ -55,7 +55,7 @@ internal sealed class ExpiryPlan(int repository, IEnumerable<PgBackRestBackup> a
             var recent = Sets.Where(set => !IsPast(set)).ToList();
             var hasLowerStart = recent.GroupBy(set => set.DatabaseId).Any(database => database.Any(
                 set => set.WalStart is not null && string.CompareOrdinal(set.WalStart, database.First().WalStart) < 0));
-            return recent.Count == 0 || hasLowerStart || report.WithWalRetention.Contains(repository)
+            return recent.Count == 0 || hasLowerStart || report.HasWalRetention(repository)
                 ? null
                 : recent.Count(set => set.Type == PgBackRestBackupType.Full);
         }

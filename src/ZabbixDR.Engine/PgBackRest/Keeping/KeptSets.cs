@@ -55,7 +55,10 @@ internal static class KeptSets
             from tier in s_tiers
             let count = repositories.Where(one => one.Number == own.Key).Select(tier.Count)
                 .Concat(records[own.Key].Distinct().Select(record => (int?)record.Limit(tier.Key))).Max() ?? 0
-            from reason in ByTier(own, tier, count, now)
+            // A set outside the history in service takes no other set's place. But it stays: a rollback must not
+            // cost kept backups.
+            from reason in ByTier(own.Where(set => !set.IsOutsideHistory), tier, count, now)
+                .UnionBy(ByTier(own, tier, count, now), reason => reason.Set.Label)
             select reason;
         var reasons = ByMarks(sets, now)
             .Select(one => unguarded.Contains(one.Set.Repository) ? one with { Text = one.Text + Unguarded } : one)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using ZabbixDR.Engine.PgBackRest.Config;
 
 namespace ZabbixDR.Engine.PgBackRest.Output;
 
@@ -12,8 +13,8 @@ namespace ZabbixDR.Engine.PgBackRest.Output;
 internal sealed partial record ExpireReport(
     IReadOnlyList<(int Repository, string Label)> Sets, IReadOnlyList<string> Wal)
 {
-    /// <summary>The repositories that have a retention of WAL among the options that pgBackRest lists.</summary>
-    public IReadOnlyList<int> WithWalRetention { get; init; } = [];
+    /// <summary>The options that pgBackRest lists at its start: those from all sources, without the defaults.</summary>
+    public string Options { get; init; } = "";
 
     /// <summary>Whether pgBackRest has found a set that backup.info lacks, and so info does not list.</summary>
     public bool HasUnlistedSet { get; init; }
@@ -22,15 +23,11 @@ internal sealed partial record ExpireReport(
     public static ExpireReport Read(IEnumerable<string> lines)
     {
         var sets = new List<(int, string)>();
-        var (wal, withRetention) = (new List<string>(), new List<int>());
+        var wal = new List<string>();
         var texts = lines.Select(ConsoleLine.Read).OfType<ConsoleLine>().Select(line => line.Text).ToList();
         foreach (var text in texts)
         {
-            if (text.Contains("command begin", StringComparison.Ordinal))
-            {
-                withRetention.AddRange(WalRetention().Matches(text).Select(Number));
-            }
-            else if (Expired().Match(text) is { Success: true } set)
+            if (Expired().Match(text) is { Success: true } set)
             {
                 sets.AddRange(set.Groups["labels"].Value.Split(", ").Select(label => (Number(set), label)));
             }
@@ -43,10 +40,23 @@ internal sealed partial record ExpireReport(
 
         return new ExpireReport([.. sets.OrderBy(set => set)], wal)
         {
-            WithWalRetention = withRetention,
+            Options = texts.Find(text => text.Contains("command begin", StringComparison.Ordinal)) ?? "",
             HasUnlistedSet = texts.Exists(text => text.Contains("added to backup.info", StringComparison.Ordinal)),
         };
     }
+
+    public bool HasWalRetention(int repository) => OptionOf(repository, "archive") is not null;
+
+    /// <summary>The retention that pgBackRest has applied.</summary>
+    public Retention RetentionOf(int repository)
+    {
+        var retention = Retention.Of(name => OptionOf(repository, name));
+        return HasWalRetention(repository) ? retention : retention with { Archive = null };
+    }
+
+    private string? OptionOf(int repository, string name) => Options.Split(' ')
+        .LastOrDefault(word => word.StartsWith($"--repo{repository}-retention-{name}=", StringComparison.Ordinal))
+        ?.Split('=')[1];
 
     private static int Number(Match match) =>
         int.Parse(match.Groups["repo"].ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture);
@@ -59,7 +69,4 @@ internal sealed partial record ExpireReport(
     [GeneratedRegex(@"repo(?<repo>\d{1,3}): (?<archive>\S+) remove archive, "
         + @"start = (?<start>[0-9A-F]+), stop = (?<stop>[0-9A-F]+)$")]
     private static partial Regex Removed();
-
-    [GeneratedRegex(@" --repo(?<repo>\d{1,3})-retention-archive=")]
-    private static partial Regex WalRetention();
 }

@@ -22,6 +22,9 @@ internal sealed record RepositoryContent(
     /// <summary>The stanza's databases.</summary>
     public IReadOnlyList<StanzaDatabase> Databases { get; init; } = [];
 
+    /// <summary>The ends of the timelines in each archive, by its folder.</summary>
+    public IReadOnlyDictionary<string, ArchiveEnds> Ends { get; init; } = new Dictionary<string, ArchiveEnds>();
+
     /// <summary>
     /// The archive into which a database archives; null if there is none. Timelines of different databases have nothing
     /// to do with each other.

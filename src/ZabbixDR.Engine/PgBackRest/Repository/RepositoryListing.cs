@@ -7,6 +7,14 @@ namespace ZabbixDR.Engine.PgBackRest.Repository;
 /// </summary>
 internal static class RepositoryListing
 {
+    /// <summary>The paths of all entries, including folders.</summary>
+    /// <exception cref="JsonException">The document has another format.</exception>
+    public static List<string> Names(string json)
+    {
+        using var document = JsonDocument.Parse(json);
+        return [.. document.RootElement.EnumerateObject().Select(member => member.Name)];
+    }
+
     /// <summary>The files, without folders and links.</summary>
     /// <exception cref="JsonException">The document has another format.</exception>
     public static IEnumerable<RepositoryFile> Files(string json)

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.PgBackRest.Wal;
 
@@ -36,7 +37,23 @@ internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
         }
 
         var byPath = manifests.ToDictionary(file => file.Path, StringComparer.Ordinal);
-        return new RepositoryContent(repository, node.Name, backups, withWays, byPath);
+        return new RepositoryContent(repository, node.Name, backups, withWays, byPath)
+        {
+            Ends = (await archived.ConfigureAwait(false)).GroupBy(file => file.Path.Split('/')[0])
+                .ToDictionary(folder => folder.Key, folder => new ArchiveEnds(folder)),
+        };
+    }
+
+    /// <summary>Lists an archive's history files, and the last folder of each timeline below one.</summary>
+    public async Task<ArchiveEnds> EndsAsync(int repository, string archive, int below, CancellationToken cancellation)
+    {
+        var top = await RunAsync(commands.ListSegments(repository, archive, null), cancellation).ConfigureAwait(false);
+        var folders = RepositoryListing.Names(top.Output)
+            .Where(name => name.Length == WalSegment.FolderLength && name.All(char.IsAsciiHexDigitUpper))
+            .GroupBy(InfoReader.TimelineOf).Where(timeline => timeline.Key < below)
+            .Select(timeline => commands.ListSegments(repository, archive, timeline.Max(StringComparer.Ordinal)));
+        var listed = await Task.WhenAll(folders.Select(list => ListAsync(list, cancellation))).ConfigureAwait(false);
+        return new(RepositoryListing.Files(top.Output).Concat(listed.SelectMany(files => files)));
     }
 
     /// <summary>The names of the complete WAL segments in one folder of the archive.</summary>

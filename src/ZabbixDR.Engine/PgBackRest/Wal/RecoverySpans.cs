@@ -99,7 +99,7 @@ internal sealed class RecoverySpans
         RecoverySpan? span = null;
         var newest = way.Timelines.Max(timeline => _newest.GetValueOrDefault(timeline, -1));
         static PgLsn StopOf(PgBackRestBackup backup) => PgLsn.Parse(backup.LsnStop!);
-        var onWay = usable.Where(backup => way.Passes(backup.Timeline!.Value, StopOf(backup))).OrderBy(StopOf);
+        var onWay = usable.Where(way.Has).OrderBy(StopOf);
         foreach (var backup in onWay)
         {
             var stop = _archive.NeededBy(backup)!.Value.Last.Number;

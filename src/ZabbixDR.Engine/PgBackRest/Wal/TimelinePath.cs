@@ -88,6 +88,16 @@ internal sealed class TimelinePath
         return false;
     }
 
+    /// <summary>Whether a backup set is in this history, so that a recovery from it can follow the path.</summary>
+    public bool Has(PgBackRestBackup set) => set is { Timeline: { } timeline, LsnStop: { } stop }
+        ? Passes(timeline, PgLsn.Parse(stop))
+        : set.Timeline == Timeline;
+
+    /// <summary>Whether the path leads through another one's last timeline, and not only through its number.</summary>
+    public bool Continues(TimelinePath earlier) => Timelines.Contains(earlier.Timeline)
+        && Forks.All(fork => fork.Timeline != earlier.Timeline || (earlier.Fork ?? (fork.Parent, fork.At))
+            == (fork.Parent, fork.At));
+
     /// <summary>The position at which the path leaves a timeline; null if that is not one of its ancestors.</summary>
     public PgLsn? Leaves(int timeline) =>
         Timelines.ToList().IndexOf(timeline) is >= 0 and var part ? EndOf(part) : null;

@@ -241,6 +241,7 @@ public static class ClusterRestorePlan
                 : UnfenceUnit.Plan(server.Node, server.Unit, PrimaryIsUp))),
 
             // 4. Take a full backup on the new timeline. Then Patroni builds the replicas from it.
+            .. RecordHistory.Plan(deployment, [target.Node, backupNode], [target.Node]),
             BackUp(keep: null),
             .. PlanSteps.InParallel([
                 .. replicas.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, BuildsReplica)),

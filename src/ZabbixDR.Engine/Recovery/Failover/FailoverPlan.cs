@@ -6,6 +6,7 @@ using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
@@ -137,6 +138,8 @@ public static class FailoverPlan
             RunHook.DnsUpdate(hooks, failover.Site, run),
             deployment.Topology.NodesWith(NodeRole.ZabbixServer).Any() ? WaitForZabbix.Plan() : null,
             RunHook.Notify(hooks, failover.Site, run),
+            .. RecordHistory.Plan(
+                deployment, [failover.Left[0].Node], failover.Left.Select(server => server.Node), failover.Lost),
 
             // 5. Tell if the fence has not held. A refusal before the promotion would not stop Patroni.
             fenced.Count == 0 ? null : VerifyMembersFenced.PlanFinal(fenced),

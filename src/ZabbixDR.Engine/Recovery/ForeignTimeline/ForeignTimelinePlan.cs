@@ -5,6 +5,8 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
+using ZabbixDR.Engine.Observation.History;
+using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
@@ -26,8 +28,8 @@ public static class ForeignTimelinePlan
     /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>ForeignTimelineMissing</c>, <c>TimelineUnknown</c>, <c>TimelineInUse</c>, <c>PrimariesDisagree</c>,
-    /// <c>TimelineNotProvenForeign</c>, <c>ArchiveOfAnotherDatabase</c>, <c>EtcdSplit</c>, and those of reading the
-    /// repositories.
+    /// <c>TimelineNotProvenForeign</c>, <c>ArchiveOfAnotherDatabase</c>, <c>EtcdSplit</c>, <c>ServerReplaced</c>, and
+    /// those of reading the repositories.
     /// </exception>
     public static Task<DrPlan> MakeAsync(
         DeploymentSession deployment, ForeignTimelineRequest request, CancellationToken cancellation) =>
@@ -66,6 +68,7 @@ public static class ForeignTimelinePlan
             throw read.Failures[0];
         }
 
+        RequireInService(read);
         var foreign = FindForeign(read, request.Timelines, deployment.PgBackRest.Stanza);
         var numbers = foreign.Select(timeline => timeline.Number).Distinct().ToList();
         var title = $"Remove timeline {string.Join(", ", numbers)} from the archive";
@@ -113,6 +116,26 @@ public static class ForeignTimelinePlan
 
         IReadOnlyList<string> Command(ArchivedTimeline timeline) =>
             deployment.PgBackRest.RepositoryCommand(node, timeline.Repository);
+    }
+
+    // On a replaced server, the timeline in service would look foreign.
+    private static void RequireInService(RepositoriesRead read)
+    {
+        if (read.Cluster.Primary is not { } primary)
+        {
+            return;
+        }
+
+        foreach (var content in read.Repositories)
+        {
+            var record = HistoryRecord.In(content.Backups, content.Repository);
+            var path = content.ArchiveOf(primary.SystemIdentifier)?.Ways.GetValueOrDefault(primary.Timeline);
+            if (path is not null && HistoryRecord.For(path, record) is null)
+            {
+                throw new ReplacedServer(primary.Node.Name, primary.Timeline, content.Repository, record!)
+                    .ServerReplaced(Tried);
+            }
+        }
     }
 
     // Without a quorum, nobody can take the leader lock.

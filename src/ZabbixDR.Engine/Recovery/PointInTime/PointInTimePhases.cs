@@ -202,6 +202,7 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
     /// <summary>Backs up the new timeline before it waits for the replicas: a rebuild needs this backup.</summary>
     public IEnumerable<DrPlanStep?> BackUpAndVerify() =>
     [
+        .. RecordHistory.Plan(deployment, [Target.Node, BackupNode], [Target.Node]),
         FinalSteps.BackUp(deployment, BackupNode, Set.Repository, Set.DatabaseSize, Run) with
         {
             Primary = Target.Node.Name,

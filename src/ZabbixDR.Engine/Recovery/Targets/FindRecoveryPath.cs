@@ -36,6 +36,11 @@ internal static class FindRecoveryPath
             loss = loss with { Text = $"{conflict.OwnLoss}; and of the archive's history, {earlier}" };
         }
 
+        if (read.Later is { } later && later.Number != path.Timeline)
+        {
+            loss = loss with { Text = $"{later.Loss}; and on timeline {path.Timeline}, {loss.Text}" };
+        }
+
         var unread = read.Failures.Select(failure => failure.Finding).ToList();
         var more = $"A repository that could not be read may have more: {string.Join("; ", unread)}";
         return search.Target.Kind == RecoveryTargetKind.Latest && unread.Count > 0
@@ -58,7 +63,8 @@ internal static class FindRecoveryPath
 
         // A snapshot of a volume may be on a timeline that a recovery has given up since.
         if (search is { IgnoresUnknownDatabase: true, Timeline: null } && read.Cluster.Servers is [var old]
-            && read.Repositories.SelectMany(content => content.Backups).MaxBy(set => set.StoppedAt) is { } newest
+            && read.Repositories.SelectMany(content => content.Backups).Where(set => !set.IsOutsideHistory)
+                .MaxBy(set => set.StoppedAt) is { } newest
             && newest.SystemIdentifier == old.Control?.SystemIdentifier && newest.Timeline > old.Timeline)
         {
             read = read with { Cluster = new() { Why = "the host's data is older than the newest backup" } };

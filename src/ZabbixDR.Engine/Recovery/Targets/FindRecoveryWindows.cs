@@ -18,12 +18,18 @@ internal sealed class FindRecoveryWindows(RepositoriesRead read, Func<int, Reten
         Func<RepositoryContent, WalArchive, RecoverySpan, Task<WindowEdge>> edge)
     {
         var found = new List<WindowSpan>();
-        string? whyUnknown = null;
+        var (whyUnknown, left) = (default(string), default(LaterTimeline));
         foreach (var content in read.Repositories)
         {
             foreach (var archive in content.Archives)
             {
                 var (spans, current, why) = AfterRollback(content, SpansOf(content, archive));
+                var record = HistoryRecord.In(content.Backups, content.Repository);
+                if (current is { } own && LaterTimeline.Find(archive, record, read.Cluster, own, spans) is { } later)
+                {
+                    (left, current, why) = (later, null, $"the archive has timeline {later.Number} too");
+                }
+
                 whyUnknown ??= spans.Count == 0 ? null : why;
                 foreach (var span in spans)
                 {
@@ -43,6 +49,7 @@ internal sealed class FindRecoveryWindows(RepositoriesRead read, Func<int, Reten
             Read = read,
             Spans = found,
             WhyUnknown = whyUnknown,
+            Later = left,
         };
     }
 
@@ -59,10 +66,12 @@ internal sealed class FindRecoveryWindows(RepositoriesRead read, Func<int, Reten
         }
 
         var newest = content.Backups.Where(one => one.DatabaseId == archive.DatabaseId).MaxBy(one => one.StoppedAt);
+        var record = HistoryRecord.In(content.Backups, content.Repository);
         var (current, why) = read.Cluster.In(
             archive.Ways,
             [.. spans.Select(span => span.Way.Timeline).Distinct()],
-            timeline => WasAbandonedBefore(newest, archive, timeline));
+            timeline => HistoryRecord.For(archive.Ways[timeline], record) is null
+                || (timeline != record?.Path?.Timeline && WasAbandonedBefore(newest, archive, timeline)));
         return (current is null ? spans : finder.Find(own: current), current, why);
     }
 
@@ -90,15 +99,13 @@ internal sealed class FindRecoveryWindows(RepositoriesRead read, Func<int, Reten
 
         bool IsRollbackAfter(int timeline, RecoverySpan span) =>
             span.Way.Forks.Any(fork => fork.IsUndoing && fork.Timeline > timeline)
-            && !own.Spans.SelectMany(one => one.Backups).Any(
-                backup => span.Way.Passes(backup.Timeline!.Value, PgLsn.Parse(backup.LsnStop!)));
+            && !own.Spans.SelectMany(one => one.Backups).Any(span.Way.Has);
     }
 
-    // Only the cluster is backed up. It has left a timeline that does not lead through its newest set, and to which
-    // nothing was archived since. A point-in-time recovery ends with such a set.
+    // A point-in-time recovery ends with a set on a higher timeline, and nothing is archived to the old one since. A set
+    // on a lower timeline proves nothing: a replaced server may have taken it.
     private static bool WasAbandonedBefore(PgBackRestBackup? newest, WalArchive archive, int timeline) =>
-        newest is { Timeline: { } own, LsnStop: { } stop }
-        && !archive.Ways[timeline].Passes(own, PgLsn.Parse(stop))
+        newest is { LsnStop: not null } && newest.Timeline > timeline
         && archive.Segments.All(one => one.Key.Timeline != timeline || one.Value.Time <= newest.StoppedAt);
 
     // A major upgrade of PostgreSQL starts a new archive, in which the timelines start at 1 again.

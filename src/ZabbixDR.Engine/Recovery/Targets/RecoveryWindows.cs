@@ -22,6 +22,9 @@ public sealed record RecoveryWindows(
     /// <summary>Why the cluster's current timeline is unknown; null if it is known.</summary>
     internal string? WhyUnknown { get; init; }
 
+    /// <summary>The timeline because of which the current one is unknown; null if there is none.</summary>
+    internal LaterTimeline? Later { get; init; }
+
     /// <summary>The major version of the programs that a recovery uses; null if it is not known.</summary>
     internal int? PostgresVersion { get; init; }
 

@@ -77,7 +77,10 @@ public sealed class GetPgBackRestBackupCommand : NamedCmdlet
     [ValidateNotNullOrEmpty]
     public string? TimeZone { get; set; }
 
-    /// <summary>Return only the newest of the selected sets, by end time.</summary>
+    /// <summary>
+    /// Return only the newest of the selected sets, by end time. Without -Label and -EligibleFor, a set outside the
+    /// history in service does not count.
+    /// </summary>
     [Parameter]
     public SwitchParameter Latest { get; set; }
 
@@ -127,6 +130,7 @@ public sealed class GetPgBackRestBackupCommand : NamedCmdlet
             .Where(backup => _repositories.Contains(null) || _repositories.Contains(backup.Repository))
             .Where(backup => Type is null || Type.Contains(backup.Type))
             .Where(backup => moment is null || ReadBackups.IsEligible(backup, moment.Value))
+            .Where(backup => !(Latest && backup.IsOutsideHistory && moment is null && Label is null))
             .OrderByDescending(backup => backup.StoppedAt);
         WriteObject(chosen.Take(Latest ? 1 : Last ?? int.MaxValue), enumerateCollection: true);
         foreach (var failure in content.Failures)

@@ -19,6 +19,7 @@ namespace ZabbixDR.Commands.Backups;
 /// <item>A recovery run holds the node (RunHoldsNode).</item>
 /// <item>Another pgBackRest process is working on the stanza on any node (LockHeld). pgBackRest's own lock covers only
 /// one host.</item>
+/// <item>The repository has recorded that another server is in service (ServerReplaced, TimelineStillWritten).</item>
 /// <item>The repository has too little disk space (BackupRoomMissing). The estimate is the largest of the last three
 /// backups of this type, plus 20%. There is no estimate for an object store or for the first backup of a type; -Verbose
 /// says so.</item>
@@ -99,6 +100,13 @@ public sealed class InvokePgBackRestBackupCommand : DeploymentCmdlet
     public SwitchParameter SkipSpaceCheck { get; set; }
 
     /// <summary>
+    /// Records this server as the one in service, although the repository names another. The jobs of that server then
+    /// fail, and its backups no longer count in the retention. This backup expires nothing.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter TakeOver { get; set; }
+
+    /// <summary>
     /// Keeps the new backup beyond the retention, as Protect-PgBackRestBackup does: indefinitely, or until -KeepUntil.
     /// </summary>
     [Parameter]
@@ -122,6 +130,8 @@ public sealed class InvokePgBackRestBackupCommand : DeploymentCmdlet
         {
             WaitLimit = Wait ? WaitTimeout : null,
             SkipSpaceCheck = SkipSpaceCheck,
+            TakesOver = TakeOver,
+            KeepsAll = TakeOver,
             Keep = Keep || (KeepUntil ?? KeepReason) is not null ? KeepArguments.Read(KeepUntil, KeepReason) : null,
         };
         var backup = await TakeBackup.PrepareAsync(Deployment, request, cancellation);

@@ -1,6 +1,7 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine;
+using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Nodes;
@@ -92,6 +93,11 @@ public sealed class BackupDrConfigurationCommand : StoreCmdlet
         List<INode> accepted = [.. AcceptServiceRemoval.Select(name => Deployment.Nodes.Get(name))];
         var store = new ArchiveStore(archives, directory);
         var target = directory + store.DescribeKeeping(expires: Directory is null);
+        if (Directory is null)
+        {
+            await RequireInService.RunAsync(Deployment, "Backing up the configuration", cancellation);
+        }
+
         if (AskToChange(target, $"Write the configuration of {Deployment.Topology.Nodes.Count} nodes")
             is not { } permit)
         {

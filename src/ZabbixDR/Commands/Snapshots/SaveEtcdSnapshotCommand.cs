@@ -1,5 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
+using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Snapshots;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
@@ -64,6 +65,11 @@ public sealed class SaveEtcdSnapshotCommand : StoreCmdlet
         using var progress = Progress($"Saving etcd snapshot from {source.Name}");
         var store = new SnapshotStore(Deployment, folder, progress);
         var keeping = store.DescribeKeeping(expires: Directory is null);
+        if (Directory is null)
+        {
+            await RequireInService.RunAsync(Deployment, "Saving an etcd snapshot", cancellation);
+        }
+
         if (AskToChange($"{source.Name} to {folder}{keeping}", "Save etcd snapshot") is not { } permit)
         {
             return;

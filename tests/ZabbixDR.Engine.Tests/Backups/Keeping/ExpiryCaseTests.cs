@@ -90,7 +90,8 @@ public sealed partial class ExpiryCaseTests : IDisposable
     public void The_sets_from_before_a_major_upgrade_follow_the_same_rules(string sets, string steps)
     {
         var repository = Make(WithKeep(), sets);
-        (repository.Sets[2].DatabaseId, repository.Sets[2].Timeline) = (2, 1);
+        repository.Sets[..2].ForEach(set => set.DatabaseId = 1);
+        repository.Sets[2].Timeline = 1;
 
         Assert.Equal(steps, StepsOf(repository));
     }

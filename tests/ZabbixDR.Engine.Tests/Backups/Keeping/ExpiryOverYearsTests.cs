@@ -1,19 +1,23 @@
 using System.Globalization;
 using ZabbixDR.Engine.Checks.Readiness.Backups;
+using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Keeping;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using static ZabbixDR.Engine.Tests.Backups.Keeping.ModelRepository;
 
 namespace ZabbixDR.Engine.Tests.Backups.Keeping;
 
 /// <summary>
-/// Years of backups, failures, marks, interrupted expiries, and sessions and jobs with older settings. The model knows
-/// every backup that was ever taken, so it also finds a set that is removed now and missed later.
+/// Years of backups, failures, marks, interrupted expiries, recoveries, old hosts that return, and sessions and jobs with
+/// older settings. The model knows every backup that was ever taken, so it also finds a set that is removed now and
+/// missed later.
 /// </summary>
 public sealed class ExpiryOverYearsTests : IDisposable
 {
     private readonly ExpirySteps _steps = new();
     private readonly List<ModelSet> _taken = [];
     private readonly Dictionary<ModelSet, DateTimeOffset> _marks = [];
+    private TimelinePath _history = TimelinePath.Alone(1);
     private int _refusals;
 
     public void Dispose() => _steps.Dispose();
@@ -37,8 +41,15 @@ public sealed class ExpiryOverYearsTests : IDisposable
         var mostKept = 0;
         for (var now = TimeOf("2027-11-20"); now.Year < 2032; now = now.AddSeconds(Pause(random)))
         {
+            if (_taken.Count > 0 && random.Next(12) == 0)
+            {
+                RecoverOrLetOldHostReturn(repository, random, now);
+            }
+
             repository.Now = now;
             _taken.Add(repository.Take("FFDDI"[random.Next(5)]));
+            _taken[^1].Timeline = _history.Timeline;
+            _taken[^1].Annotations[HistoryRecord.Key] = HistoryRecord.Of(_history).Text;
             _taken[^1].HasPageErrors = random.Next(15) == 0 && _taken.Count > 1;
             ChangeMarks(repository, random);
             var kept = Kept(repository.Settings, now);
@@ -65,8 +76,33 @@ public sealed class ExpiryOverYearsTests : IDisposable
             mostKept = Math.Max(mostKept, due.Intersect(kept).Count());
         }
 
+        Assert.Contains(_taken, set => set.IsOutside);
         Assert.InRange(mostKept, 5, _taken.Count / 3);
         Assert.InRange(_refusals, 10, _taken.Count / 2);
+    }
+
+    // Both take up to three full backups within an hour, and neither expires anything.
+    private void RecoverOrLetOldHostReturn(ModelRepository repository, Random random, DateTimeOffset before)
+    {
+        var isRecovery = _history.Timeline == 1 || random.Next(2) == 0;
+        if (isRecovery)
+        {
+            var forks = _history.Forks.Select(fork => $"{fork.Parent} {fork.At}\n");
+            var fork = new PgLsn(before.AddMinutes(-30).ToUnixTimeSeconds());
+            _history = TimelinePath.Parse($"{string.Concat(forks)}{_history.Timeline} {fork}", _history.Timeline + 1)!;
+            repository.Sets[^1].Annotations[HistoryRecord.Key] = HistoryRecord.Of(_history).Text;
+        }
+
+        for (var minutes = random.Next(1, 4); minutes > 0; minutes--)
+        {
+            repository.Now = before.AddMinutes(-minutes);
+            _taken.Add(repository.Take('F'));
+            (_taken[^1].Timeline, _taken[^1].IsOutside) = (_history.Timeline - (isRecovery ? 0 : 1), !isRecovery);
+            if (isRecovery)
+            {
+                _taken[^1].Annotations["zabbixdr-run"] = "run";
+            }
+        }
     }
 
     // Each limit may be smaller or larger than the installed one. The session must still see what is kept.
@@ -103,7 +139,11 @@ public sealed class ExpiryOverYearsTests : IDisposable
     {
         Assert.Empty(due.Except(kept).Intersect(repository.Sets));
         var recent = repository.Sets.Where(set => !due.Contains(set.Chain.First())).ToList();
-        Assert.Contains($"archive={recent.Count(set => set.Prior is null)} ", lastStep, StringComparison.Ordinal);
+
+        // No WAL expires while a backup of the old host is among these sets, because its name sorts before theirs.
+        var wal = $"expire --repo1-retention-archive={recent.Count(set => set.Prior is null)} ";
+        Assert.StartsWith(recent.Exists(set => set.Timeline < recent[0].Timeline) ? "expire" : wal, lastStep);
+
         var sets = repository.Read();
         Assert.Equal(recent.Select(set => set.Label), sets.Where(set => !set.IsPastRetention).Select(set => set.Label));
         Assert.Null(BackupExpiry.OfSets(repository.Settings, sets));
@@ -147,7 +187,10 @@ public sealed class ExpiryOverYearsTests : IDisposable
         ];
 
         IEnumerable<ModelSet> First(int? count, Func<DateTime, (int, int)> period) =>
-            _taken.Where(set => set is { Prior: null, HasPageErrors: false })
+            FirstOf(_taken, count, period).Concat(FirstOf(_taken.Where(set => !set.IsOutside), count, period));
+
+        static IEnumerable<ModelSet> FirstOf(IEnumerable<ModelSet> sets, int? count, Func<DateTime, (int, int)> period) =>
+            sets.Where(set => set is { Prior: null, HasPageErrors: false })
                 .DistinctBy(set => period(set.Stop.UtcDateTime)).TakeLast(count!.Value);
     }
 

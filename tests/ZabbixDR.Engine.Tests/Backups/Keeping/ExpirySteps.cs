@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.Deployment;
@@ -7,6 +8,7 @@ using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Keeping;
+using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.Schedules;
 using ZabbixDR.Engine.Tests.Topology;
 
@@ -31,9 +33,14 @@ internal sealed class ExpirySteps : IDisposable
         cd {{_programs.Folder}}
         configuration=pgbackrest.conf stanza={{Stanza}} missing_key={{SetDamage.Key}}
         {{NodeScript.Read("backup-jobs.sh")}}
+        {{HistoryJobs.Functions(hasFailovers: true)}}
         {{KeepingJobs.Functions}}
         has_all_files() { true; }
-        back_up true 'cat info' "$1" 'cat report' '' '' ''
+        date() { cat now; }
+        record_history() { record=$(read_sets "$1" 'END { print recorded_history() }'); }
+        dry_run() { case $* in '') cat report ;; "$(cat limits)") cat raised ;; *) echo "limits $*" >&2 ;; esac; }
+        repository=1 limits=
+        back_up true 'cat info' "$1" 'dry_run $limits' '' '' ''
         """);
 
     public void Dispose() => _programs.Dispose();
@@ -69,18 +76,30 @@ internal sealed class ExpirySteps : IDisposable
         ];
     }
 
+    public IReadOnlyList<Expiry> Prepare(ModelRepository repository) =>
+        PrepareAsync(repository, repository.Read()).GetAwaiter().GetResult()!;
+
+    /// <summary>The labels of the sets that the module removes.</summary>
+    public IEnumerable<string> GoingIn(ModelRepository repository) =>
+        Prepare(repository).SelectMany(expiry => expiry.Sets).Select(set => set.Label);
+
     public string[] OfJob(ModelRepository repository, string info)
     {
         Write("report", repository.DryRun);
+        var retention = ExpireReport.Read(repository.DryRun.Split('\n')).RetentionOf(1);
+        var raised = CountedSets.Raise(retention, repository.Read(), repository.Now).Options(1).ToList();
+        Write("raised", repository.DryRunWith(raised));
+        Write("limits", string.Join(' ', raised));
+        Write("now", $"{repository.Now.ToUnixTimeSeconds()}");
         Write("info", info);
         Write("pgbackrest.conf", repository.Configuration);
         var (rules, now) = (KeepingJobs.RulesOf(repository.Settings), repository.Now.ToUnixTimeSeconds());
         var expire = repository.Settings.KeepsBackups
-            ? $"""plan_expiry {rules} {now} "$(cat report)" "$(cat info)" """
+            ? $"""plan_expiry {rules} {now} "$(dry_run $limits)" "$(cat info)" """
             : "keeps_nothing 1 && echo expire";
         var (_, output, error) = _programs.Run(["env", "LC_ALL=C", "sh", _script, expire]);
         Assert.Equal("", error);
-        var lines = output.Split('\n')[..^1];
+        var lines = output.Split('\n')[..^1].Where(line => !line.Contains("do not count")).ToArray();
         var isRefused = lines is [] || lines[0].Contains("nothing was expired", StringComparison.OrdinalIgnoreCase);
         return isRefused && lines.Length <= 1 ? [Refused] : lines;
     }
@@ -99,7 +118,8 @@ internal sealed class ExpirySteps : IDisposable
             """);
         File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         await using var deployment = DeploymentSession.Open(file, new SessionAccess());
-        var node = new DryRunNode(deployment.Nodes.All[0].Definition, repository.DryRun);
+        var node = new DryRunNode(deployment.Nodes.All[0].Definition, repository.DryRunWith);
+        Clock.Provider = new FakeTimeProvider(repository.Now);
         var (request, content) = (new ExpireRequest(null, 1, TimeSpan.FromMinutes(1)), new StanzaContent(sets, []));
         var (expiries, _) = await DrException.TryAsync(
             () => Expiry.PrepareAsync(deployment, node, request, content, CancellationToken.None));
@@ -113,14 +133,14 @@ internal sealed class ExpirySteps : IDisposable
         return file;
     }
 
-    private sealed class DryRunNode(DrTopologyNode definition, string report) : INode
+    private sealed class DryRunNode(DrTopologyNode definition, Func<IEnumerable<string>, string> report) : INode
     {
         public DrTopologyNode Definition => definition;
 
         public Task<CommandResult> RunAsync(
             ObservingCommand command, Action<string> onLine, CancellationToken cancellation)
         {
-            Array.ForEach(report.Split('\n'), onLine);
+            Array.ForEach(report(command.Arguments).Split('\n'), onLine);
             return Task.FromResult(new CommandResult(0, "", ""));
         }
 

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Backups.Keeping;
+using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Keeping;
 using ZabbixDR.Engine.PgBackRest.Output;
@@ -48,32 +49,42 @@ internal sealed class ModelRepository(RepositorySettings settings)
         }
     }
 
-    /// <summary>The sets that pgBackRest's own retention would remove (src/command/expire/expire.c).</summary>
-    public List<ModelSet> Due
+    /// <summary>The sets that the retention has passed. Those that do not count go with the older ones.</summary>
+    public List<ModelSet> Due => DueBy(Retention.Of(Settings), set => set.Counts);
+
+    /// <summary>The output of a dry run of expire with the settings.</summary>
+    public string DryRun => DryRunWith([]);
+
+    /// <summary>The same with the options of a command line.</summary>
+    public string DryRunWith(IEnumerable<string> arguments)
     {
-        get
-        {
-            var fulls = Sets.Where(set => set.Prior is null).ToList();
-            var old = Settings.RetentionDays is { } days
-                ? fulls.Where(set => set.Stop < Now.AddDays(-days)).SkipLast(1)
-                : fulls.SkipLast(Settings.RetentionFull!.Value);
-            var due = WithDependents(old);
-            var diffs = Sets.Except(due).Where(set => set.Type != 'I').SkipLast(Settings.RetentionDiff ?? int.MaxValue);
-            return WithDependents(due.Concat(diffs.Where(set => set.Type == 'D')));
-        }
+        var options = Retention.Of(Settings).Options(1).Concat(HasWalRetention ? ["--repo1-retention-archive=1"] : [])
+            .Concat(arguments.Where(word => word.StartsWith("--repo1-retention-", StringComparison.Ordinal)))
+            .GroupBy(word => word.Split('=')[0], (_, words) => words.Last());
+        var begin = $"expire command begin 2.55.1: --dry-run {string.Join(' ', options)} --stanza=zabbix";
+
+        // pgBackRest counts every set.
+        var lines = DueBy(new ExpireReport([], []) { Options = begin }.RetentionOf(1), _ => true)
+            .SelectMany(set => new[] { $"expire full backup {set.Label}", $"remove expired backup {set.Label}" })
+            .Select(text => $"repo1: {text}").Prepend(begin)
+            .Select(text => $"2026-11-29 12:55:12.477 P00   INFO: [DRY-RUN] {text}");
+        var unlisted = $"2026-11-29 12:55:12.477 P00   WARN: [DRY-RUN] backup '{Unlisted}' found in repository added "
+            + "to backup.info";
+        return string.Join('\n', Unlisted is null ? lines : lines.Append(unlisted));
     }
 
-    /// <summary>The output of a dry run of expire.</summary>
-    public string DryRun => string.Join(
-        '\n',
-        Due.SelectMany(set => new[] { $"expire full backup {set.Label}", $"remove expired backup {set.Label}" })
-            .Select(text => $"repo1: {text}")
-            .Prepend($"expire command begin 2.55.1: --dry-run{(HasWalRetention ? " --repo1-retention-archive=1" : "")}")
-            .Select(text => $"2026-11-29 12:55:12.477 P00   INFO: [DRY-RUN] {text}"))
-        + (Unlisted is null
-            ? ""
-            : $"\n2026-11-29 12:55:12.477 P00   WARN: [DRY-RUN] backup '{Unlisted}' found in repository added to "
-                + "backup.info");
+    // As in src/command/expire/expire.c.
+    private List<ModelSet> DueBy(Retention retention, Func<ModelSet, bool> counts)
+    {
+        var fulls = Sets.Where(set => set.Prior is null).ToList();
+        var oldest = retention.Days is { } days
+            ? fulls.Where(counts).LastOrDefault(set => set.Stop < Now.AddDays(-days))
+            : fulls.Where(counts).ElementAtOrDefault(^retention.Full!.Value);
+        var due = WithDependents(fulls.Where(set => set.Stop < oldest?.Stop));
+        var diffs = Sets.Except(due).Where(set => set.Type != 'I').ToList();
+        oldest = diffs.Where(counts).ElementAtOrDefault(^(retention.Diff ?? int.MaxValue));
+        return WithDependents(due.Concat(diffs.Where(set => set.Type == 'D' && set.Stop < oldest?.Stop)));
+    }
 
     public static RepositorySettings WithKeep(int? full = 2) =>
         new() { Type = RepositoryType.Posix, Path = "/backup", RetentionFull = full, RetentionKeep = true };
@@ -104,7 +115,7 @@ internal sealed class ModelRepository(RepositorySettings settings)
     public IReadOnlyList<PgBackRestBackup> Read()
     {
         var document = InfoReader.All(new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(Info)), "node")[0];
-        return KeptSets.Describe(InfoReader.Backups(document, "node"), [Settings], Now);
+        return KeptSets.Describe(HistoryRecord.Mark(InfoReader.Backups(document, "node"), null), [Settings], Now);
     }
 
     /// <summary>Records the settings, as an installation does. It may be interrupted after some sets.</summary>

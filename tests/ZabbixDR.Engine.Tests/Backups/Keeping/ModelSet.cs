@@ -22,9 +22,17 @@ internal sealed class ModelSet(char type, DateTimeOffset stop, ModelSet? prior)
 
     public bool HasPageErrors { get; set; }
 
-    public int DatabaseId { get; set; } = 1;
+    public int DatabaseId { get; set; } = 2;
 
     public int Timeline { get; set; } = 5;
+
+    /// <summary>The position of its end. Each timeline writes one byte in a second.</summary>
+    public PgLsn Lsn => new(stop.ToUnixTimeSeconds());
+
+    /// <summary>False if a recovery has taken it, or if it is outside the history in service.</summary>
+    public bool Counts => !IsOutside && !Annotations.ContainsKey("zabbixdr-run");
+
+    public bool IsOutside { get; set; }
 
     public SortedDictionary<string, string> Annotations { get; } = new(StringComparer.Ordinal);
 
@@ -40,6 +48,7 @@ internal sealed class ModelSet(char type, DateTimeOffset stop, ModelSet? prior)
         set["error"] = HasPageErrors;
         set["database"]!["id"] = DatabaseId;
         set["archive"]!["start"] = $"{Timeline:X8}{stop.ToUnixTimeSeconds():X16}";
+        set["lsn"]!["stop"] = $"{Lsn}";
         set["timestamp"] = new JsonObject
         {
             ["start"] = stop.ToUnixTimeSeconds() - 60,

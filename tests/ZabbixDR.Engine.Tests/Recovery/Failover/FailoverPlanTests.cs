@@ -18,7 +18,7 @@ public sealed class FailoverPlanTests
             "VerifyMembersFenced CloseLostConnections FenceUnit CopyMember ForceNewCluster RemoveDropIn "
                 + "WaitForEtcdVoters ",
             outline);
-        Assert.EndsWith("FreeLeaderKey PromoteSurvivor WaitForZabbix VerifyMembersFenced", outline);
+        Assert.EndsWith("FreeLeaderKey PromoteSurvivor WaitForZabbix RecordHistory VerifyMembersFenced", outline);
     }
 
     [Fact]
@@ -32,7 +32,7 @@ public sealed class FailoverPlanTests
 
     [Fact]
     public void With_a_quorum_the_leader_key_of_a_server_that_is_not_fenced_is_left_to_expire() =>
-        Assert.Equal("PromoteSurvivor WaitForZabbix", Draft(Healthy.Without(A)).Outline());
+        Assert.Equal("PromoteSurvivor WaitForZabbix RecordHistory", Draft(Healthy.Without(A)).Outline());
 
     [Theory]
     [InlineData(""" "synchronous_mode": true """, true)]

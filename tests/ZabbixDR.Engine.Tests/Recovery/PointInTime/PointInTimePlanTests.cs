@@ -29,7 +29,8 @@ public sealed class PointInTimePlanTests
     private const string Start =
         "PutConfigurationBack VerifyServersStopped VerifyNoOtherLeader UnfenceUnit WaitForPrimary "
         + "VerifyPatroniConfiguration "
-        + "UnfenceUnit WaitForZabbix TakeFullBackup WaitForReplica VerifyRecoveredData CommitTestMessage EndUnits";
+        + "UnfenceUnit WaitForZabbix RecordHistory TakeFullBackup WaitForReplica VerifyRecoveredData "
+        + "CommitTestMessage EndUnits";
 
     private static readonly PointInTimeRequest s_request =
         new(RecoveryTarget.To(Now, exclusive: false), null, null, null, null);

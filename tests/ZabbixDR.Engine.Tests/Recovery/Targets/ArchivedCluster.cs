@@ -1,6 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
@@ -118,6 +119,14 @@ internal sealed class ArchivedCluster
             SystemIdentifier = "7",
             Source = "pg-a",
         });
+        return this;
+    }
+
+    /// <summary>Records on the newest set that a timeline is in service.</summary>
+    public ArchivedCluster InService(int timeline)
+    {
+        var record = HistoryRecord.Of(TimelinePath.Parse(_histories[timeline], timeline)!);
+        _sets[^1] = _sets[^1] with { Annotations = record.Annotations.ToDictionary() };
         return this;
     }
 

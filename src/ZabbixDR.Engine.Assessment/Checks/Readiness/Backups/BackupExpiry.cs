@@ -52,7 +52,7 @@ internal sealed class BackupExpiry : Check<IReadOnlyList<DrCheck>>
 
         // A recovery's backup expires nothing, so only what was due before the newest backup counts. An expiry either
         // removes such a set, or notes on it that the retention has passed it.
-        if (sets is not [.., var previous, _] || Beyond(sets[..^1], retention, previous.StoppedAt)
+        if (sets is not [.., var previous, _] || CountedSets.ExpiredFulls(sets[..^1], retention, previous.StoppedAt)
             .Where(set => !set.IsPastRetention).MinBy(set => set.IsKept) is not { } overdue)
         {
             return null;
@@ -121,15 +121,5 @@ internal sealed class BackupExpiry : Check<IReadOnlyList<DrCheck>>
                 return [Verdict.Unknown(failure, Expected)];
             }
         }
-    }
-
-    // By days, the newest full backup that is older than the period stays.
-    private static IEnumerable<PgBackRestBackup> Beyond(
-        List<PgBackRestBackup> sets, Retention retention, DateTimeOffset time)
-    {
-        var fulls = sets.Where(set => set.Type == PgBackRestBackupType.Full);
-        return retention.Days is { } days
-            ? fulls.Where(set => (time - set.StoppedAt).TotalDays > days).SkipLast(1)
-            : fulls.SkipLast(retention.Full ?? int.MaxValue);
     }
 }

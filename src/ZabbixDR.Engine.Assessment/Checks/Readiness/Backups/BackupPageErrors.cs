@@ -27,7 +27,7 @@ internal sealed class BackupPageErrors : Check<Fact<DeploymentState>>
         DeploymentState state, Fact<DeploymentState> facts, CheckThresholds limits)
     {
         state = facts.Value ?? state;
-        var sets = state.Backups.Value?.BackupsOf(Repositories.Database(state)) ?? [];
+        var sets = state.Backups.Value?.InServiceOf(Repositories.Database(state)) ?? [];
         return sets.Where(set => !set.IsPastRetention)
             .OrderByDescending(set => set.StoppedAt).DistinctBy(set => set.Repository)
             .OrderBy(set => set.Repository).Select(set => OfSet(state, set, facts.Unknown))

@@ -9,8 +9,8 @@ using ZabbixDR.Engine.Recovery.Targets;
 namespace ZabbixDR.Engine.Checks.Readiness.Recovery;
 
 /// <summary>
-/// The archive has no newer timeline than the cluster. A second primary makes one, and so does a copy of the database
-/// that archives into the same stanza. Then no server can recover along the latest timeline.
+/// Only the server in service writes into the stanza. A second primary makes a newer timeline, and so does a copy of
+/// the database. Then no server can recover along the latest timeline. A replaced server adds stale backups and WAL.
 /// </summary>
 internal sealed class RecoveryTimeline : Check<ArchivedTimelines?>
 {
@@ -24,15 +24,15 @@ internal sealed class RecoveryTimeline : Check<ArchivedTimelines?>
 
     public override string Id => "recovery.timeline";
 
-    public override string Title => "No second primary or copy of the database has archived a newer timeline";
+    public override string Title => "No other server or copy of the database writes into the stanza";
 
     public override string Tries =>
-        "Lists the history files and segments in each repository, and compares them with the primary's timeline and "
-        + "position. Compares the content of waiting segments on each server with the archive.";
+        "Lists the sets, history files and segments in each repository, and compares them with the primary's history "
+        + "and position. Compares the content of waiting segments on each server with the archive.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
 
-    public override StateParts Parts => StateParts.ServerDetails;
+    public override StateParts Parts => StateParts.ServerDetails | StateParts.Backups;
 
     public override IEnumerable<DrCheck> Evaluate(
         DeploymentState state, ArchivedTimelines? facts, CheckThresholds limits)
@@ -54,6 +54,12 @@ internal sealed class RecoveryTimeline : Check<ArchivedTimelines?>
             return [Verdict.Fail(null, "the database's own archive", "another database's", cause, remedy)];
         }
 
+        if (ReplacedServer.In(state) is { } replaced)
+        {
+            var expected = $"timeline {primary.Timeline} in service";
+            return [Verdict.Fail(replaced.Node, expected, $"{replaced.Record}", replaced.Cause, replaced.Choices)];
+        }
+
         var stanza = state.Topology.PgBackRest!.Stanza;
         var newer = NewerTimeline.Above(repositories, stanza, primary.SystemIdentifier, primary.Timeline);
         var effect = LayoutAdvice.Of(state.Topology).ForeignTimeline;
@@ -67,7 +73,13 @@ internal sealed class RecoveryTimeline : Check<ArchivedTimelines?>
             .OfType<ArchiveConflict>().Select(conflict => Evaluate(state, conflict, windows.Read.OtherHistory));
         var unasked = standbys.Where(one => one.Failure is not null)
             .Select(one => Verdict.Unknown(one.Failure!) with { Node = one.Node });
-        return conflicts.Concat(unread).Concat(unasked).DefaultIfEmpty(result);
+        var writers = facts.Writers.Select(writer => Verdict.Fail(
+            null,
+            "only the primary writes",
+            writer.What,
+            $"another server writes into the stanza: {writer.Cause}",
+            $"{SecondWriter.Stop} Then run {writer.Backup}."));
+        return conflicts.Concat(writers).Concat(unread).Concat(unasked).DefaultIfEmpty(result);
     }
 
     private static DrCheck Evaluate(DeploymentState state, ArchiveConflict conflict, ArchiveConflict? ofPrimary)
@@ -104,7 +116,8 @@ internal sealed class RecoveryTimeline : Check<ArchivedTimelines?>
             && state.Topology.Postgres!.MonitorUser is null
             && state.Server(node.Name).Facts.Value!.Archiver.WaitingCount > 0);
         var compared = await context.ReadEachAsync(standbys, CompareAsync, cancellation).ConfigureAwait(false);
-        return new(windows, status, compared);
+        var writers = SecondWriter.FindAsync(deployment, state, windows.Read.Repositories, cancellation);
+        return new(windows, status, compared) { Writers = await writers.ConfigureAwait(false) };
 
         async Task<RecentWal> CompareAsync(INode node, CancellationToken stop)
         {
@@ -134,4 +147,7 @@ internal sealed class RecoveryTimeline : Check<ArchivedTimelines?>
 
 /// <summary>The archive, the primary, and how the standbys' waiting WAL compares with the archive.</summary>
 internal sealed record ArchivedTimelines(
-    RecoveryWindows Windows, PostgresStatus Primary, IReadOnlyList<NodeAnswer<RecentWal>> Standbys);
+    RecoveryWindows Windows, PostgresStatus Primary, IReadOnlyList<NodeAnswer<RecentWal>> Standbys)
+{
+    public IReadOnlyList<SecondWriter> Writers { get; init; } = [];
+}

@@ -32,6 +32,11 @@ internal sealed class ExplainNoWindow(RecoveryWindows windows, RecoverySearch se
             return NoSet();
         }
 
+        if (windows.Later is { } later)
+        {
+            return later.IsReachable ? OtherInService(later, others) : Unreachable(later, others);
+        }
+
         if (others.Exists(window => window.Branch == PgTimelineBranch.Unknown))
         {
             return windows.Ambiguous(
@@ -57,6 +62,19 @@ internal sealed class ExplainNoWindow(RecoveryWindows windows, RecoverySearch se
             PathRefusals.OtherTimeline,
             Likeliest(others));
     }
+
+    private RecoveryVerdict OtherInService(LaterTimeline later, List<PgRecoveryWindow> others) => windows.Ambiguous(
+        $"the repository has timeline {later.Number} in service, but the server's data is on timeline {later.Instead}; "
+            + $"there is {PathRefusals.Names(others)}",
+        $"Specify the one that you mean: -TargetTimeline {later.Number} or -TargetTimeline {later.Instead}.",
+        new OtherPath.Timeline(later.Number, "the repository has recorded it as the one in service"));
+
+    private RecoveryVerdict Unreachable(LaterTimeline later, List<PgRecoveryWindow> others) => windows.Ambiguous(
+        $"the archive has the later timeline {later.Number}, and no backup set leads to it; there is only "
+            + PathRefusals.Names(others),
+        $"If the server of timeline {later.Number} or its disk still exists, use that. To lose {later.Loss}, add "
+            + $"-TargetTimeline {later.Instead}.",
+        new OtherPath.Timeline(later.Instead, $"no backup set leads to the later timeline {later.Number}"));
 
     private OtherPath.Timeline Likeliest(List<PgRecoveryWindow> candidates) =>
         OtherPath.Timeline.Likeliest(

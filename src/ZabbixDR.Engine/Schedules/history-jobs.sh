@@ -1,0 +1,80 @@
+# shellcheck shell=dash disable=SC2034,SC2154
+# The history in service: only its server may back up and expire, and only its sets count in the retention.
+
+# Takes the output of info, an awk program that follows info-sets.awk, and options of awk.
+read_sets() (
+    document=$1 program=$(printf '%s\n' "$sets_program" "$2")
+    shift 2
+    printf '%s\n' "$document" | grep -aoE '"([^"\\]|\\.)*"|[][{}:]|[^][{}:,"[:space:]]+' | awk "$@" "$program"
+)
+
+# Begins the work on a repository. Takes its number, and the commands for info, for its files and for the server's
+# history. A repository host cannot ask the server, and learns the history from the new backup.
+in_service() {
+    repository=$1 repository_files=$3 history=
+    [ -n "$4" ] || return 0
+    if ! history=$(eval "$4"); then
+        failed=1
+        echo "ERROR: PostgreSQL does not tell its timeline, so it is unknown whether this server is in service."
+        return 1
+    fi
+    compare_history "$(eval "$2")"
+}
+
+# Takes the output of info, and sets record to what the next set must carry.
+compare_history() {
+    if compared=$(export history && read_sets "$1" "$history_program" -v most_forks="$most_forks"); then
+        record=${compared%% *}
+        # shellcheck disable=SC2086
+        [ "$record" = "$compared" ] || [ -n "$has_failovers" ] || is_left "$1" ${compared#* } ||
+            compared="another timeline in service, which has got WAL since this server left it"
+        case $compared in '' | version=*) return 0 ;; esac
+    fi
+    failed=1
+    echo "ERROR: another server has replaced this one, or this one is a copy: repository $repository has $compared." \
+        "Nothing was expired. Power this host off, or run Get-DrScenario if it is the one in service."
+    return 1
+}
+
+# After a recovery by hand, a single server's former timeline gets no more WAL. After a test restore, it does.
+# Takes the output of info, the recorded timeline and the server's own.
+is_left() {
+    listing=$(eval "$repository_files --recurse --output=json '--filter=^$3[.]history|/$2[0-9A-F]{16}-'" \
+        "repo-ls $(archive_of "$1")") || return 1
+    printf '%s\n' "$listing" | tr '}' '\n' | awk -F '"time":' '
+        /[.]history"/ { begun = $2 + 0; next }
+        $2 + 0 > written { written = $2 + 0 }
+        END { exit (begun && written > begun) }'
+}
+
+archive_of() {
+    echo "archive/$stanza/$(read_sets "$1" 'END { print database["version"] "-" database["id"] }')"
+}
+
+# Gives the new set the record. A recovery may have ended during the backup, so the histories are compared again.
+# Takes the output of info, and the command for annotate.
+record_history() {
+    newest=$(read_sets "$1" 'END { print field[sets, "label"], substr(field[sets, "archive.start"], 1, 8) }')
+    if [ -z "$history" ]; then
+        history=$(echo "${newest#* }" &&
+            eval "$repository_files --ignore-missing repo-get $(archive_of "$1")/${newest#* }.history")
+        # With 1, pgBackRest says that the file is missing, as that of the first timeline always is.
+        [ $? -le 1 ] || { echo "ERROR: the new backup's history cannot be read. Nothing was expired." && return 1; }
+    fi
+    compare_history "$1" || return 1
+    [ -z "$record" ] || eval "$2 --set=${newest% *} --annotation=zabbixdr-history=$record"
+}
+
+# Takes the output of info, and the command for a dry run of expire, which ends with $limits. Sets limits to the options
+# with which pgBackRest counts only the sets that take a place in the retention.
+raise_limits() {
+    uncounted=$(export options= && read_sets "$1" "$counted_program" -v record="$record")
+    [ -n "$uncounted" ] || return 0
+    echo "These sets are from a recovery, or outside the history in service, and do not count:$uncounted"
+    if ! report=$(eval "$2") || ! options=$(printf '%s\n' "$report" | grep 'expire command begin'); then
+        printf '%s\n' "$report" "ERROR: the retention cannot be read. Nothing was expired."
+        return 1
+    fi
+    limits=$(export options &&
+        read_sets "$1" "$counted_program" -v record="$record" -v repository="$repository" -v now="$(date +%s)")
+}
