@@ -1,7 +1,7 @@
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>A single server goes through its disasters, with no reset between them.</summary>
-public sealed class SingleServerChainTests(LabFixture fixture) : SingleServerRebuildChain(fixture)
+public sealed partial class SingleServerChainTests(LabFixture fixture) : SingleServerRebuildChain(fixture)
 {
     private const string Standby = "/var/tmp/standby";
 
@@ -32,6 +32,7 @@ public sealed class SingleServerChainTests(LabFixture fixture) : SingleServerReb
         // The rebuild has recorded the items. Zabbix may have checked some of its own for the first time since.
         var items = Assert.Single(Run("Test-DrReadiness zabbix.items").As<DrCheck>());
         Assert.True(items.Status is CheckStatus.Pass or CheckStatus.Warn, items.Finding);
+        await RefuseOldHostAsync();
     }
 
     [Fact]

@@ -74,6 +74,7 @@ internal sealed partial class ChaosRun
                 DataFault.ResetWal => OnServerAsync("reset_wal"),
                 DataFault.TestRestore => OnServerAsync("restore_test_copy"),
                 DataFault.DumpInNewInstance => OnServerAsync("load_dump_into_new_instance"),
+                DataFault.OldHostReturns => OnServerAsync("keep_old_host; recover_by_hand; boot_old_host"),
                 _ => IsCluster ? OnServerAsync("recover_by_hand") : FinishRunByHandAsync(),
             });
         });

@@ -16,4 +16,5 @@ internal enum DataFault
     TestRestore,
     DumpInNewInstance,
     FinishedByHand,
+    OldHostReturns,
 }

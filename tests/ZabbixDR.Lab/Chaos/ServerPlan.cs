@@ -7,6 +7,9 @@ internal sealed record ServerPlan(ServerLayout Layout)
 {
     private static readonly DataFault[] s_faults = Enum.GetValues<DataFault>();
 
+    // Tests name their seeds, so a new fault is drawn apart, and leaves the other draws of a seed as they are.
+    private static readonly DataFault[] s_drawn = Array.FindAll(s_faults, one => one != DataFault.OldHostReturns);
+
     /// <summary>The cell of the matrix that stops the service; null if there are faults of the data instead.</summary>
     public FaultCell? Cell { get; init; }
 
@@ -34,7 +37,8 @@ internal sealed record ServerPlan(ServerLayout Layout)
         };
         FaultCell[] cells = [.. FaultTable.Cells.Select(one => FaultTable.Adapt(one, layout.Generation))
             .Where(one => one.NeverActive is null && one.WhyNotOn(layout.Generation) is null)];
-        var (cell, first) = (OneIn(5) ? OneOf(cells) : null, OneOf(s_faults));
+        var (cell, first) = (OneIn(5) ? OneOf(cells) : null, OneOf(s_drawn));
+        first = RandomOf(-seed).Next(s_faults.Length) == 0 ? DataFault.OldHostReturns : first;
 
         // What was done by hand may do its harm only in the next recovery.
         var loss = OneOf([DataFault.HostLost, DataFault.DataDiskLost, DataFault.ControlFileDamaged]);
@@ -43,7 +47,7 @@ internal sealed record ServerPlan(ServerLayout Layout)
         var plan = new ServerPlan(layout) { Second = OneIn(3) ? second : null, AsksBeforeNewHost = OneIn(2) };
 
         // A second fault needs a recovery.
-        hasLoss |= plan.Second is not null && first is DataFault.ResetWal or DataFault.FinishedByHand;
+        hasLoss |= plan.Second is not null && first is DataFault.ResetWal or >= DataFault.FinishedByHand;
         DataFault[] faults = hasLoss ? [first, loss] : [first];
         if (named is not null)
         {

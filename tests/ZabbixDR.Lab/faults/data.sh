@@ -45,10 +45,8 @@ reset_wal() {
     start_server
 }
 
-# The copy keeps archive_command, so it puts its own timeline into the archive.
-restore_test_copy() {
-    install -d -o postgres -g postgres -m 700 $TEST_COPY
-    pgbackrest_as_postgres restore --pg1-path=$TEST_COPY
+# A copy keeps archive_command, so it puts its own WAL into the archive.
+start_copy() {
     local archive="pgbackrest --stanza=$STANZA --pg1-path=$TEST_COPY --no-archive-async archive-push %p"
     sql "select format('%s = %s', name, setting) from pg_settings where name in ('max_connections',
         'max_worker_processes', 'max_locks_per_transaction', 'max_wal_senders', 'max_prepared_transactions')" \
@@ -57,10 +55,44 @@ restore_test_copy() {
     echo 'local all all peer' >$TEST_COPY/pg_hba.conf
     as_postgres "$PROGRAMS/pg_ctl" start -s -D $TEST_COPY -o '-p 5544 -h ""' -l $TEST_COPY/test.log </dev/null
     PGPORT=5544 await is_primary
-    PGPORT=5544 sql 'create table only_in_test (); select pg_switch_wal()'
-    PGPORT=5544 await is_true "last_archived_wal !~ 'history' from pg_stat_archiver"
+}
+
+archive_from_copy() {
+    local segment
+    PGPORT=5544 sql 'create table only_in_copy ()'
+    segment=$(PGPORT=5544 sql 'select pg_walfile_name(pg_switch_wal())')
+    PGPORT=5544 await is_true "last_archived_wal = '$segment' from pg_stat_archiver"
+}
+
+remove_copy() {
     as_postgres "$PROGRAMS/pg_ctl" stop -s -m immediate -D $TEST_COPY
     rm -r $TEST_COPY
+}
+
+restore_test_copy() {
+    install -d -o postgres -g postgres -m 700 $TEST_COPY
+    pgbackrest_as_postgres restore --pg1-path=$TEST_COPY
+    start_copy
+    archive_from_copy
+    remove_copy
+}
+
+keep_old_host() {
+    stop_server
+    cp -aL "$DATA" $TEST_COPY
+}
+
+has_archived_history() { pgbackrest_as_postgres repo-ls --recurse "archive/$STANZA" | grep -q "/$1.history"; }
+
+# It goes on with the timeline that the recovery has left. Its own cron job then expires every backup of its successor.
+boot_old_host() {
+    await has_archived_history "$(sql 'select left(pg_walfile_name(pg_current_wal_lsn()), 8)')"
+    sleep 2
+    start_copy
+    PGPORT=5544 sql 'create table only_on_old_host ()'
+    pgbackrest_as_postgres backup --type=full --start-fast --pg1-path=$TEST_COPY --pg1-port=5544 \
+        --no-backup-standby --repo1-retention-full=1
+    remove_copy
 }
 
 take_dump() { as_postgres "$PROGRAMS/pg_dumpall" >/var/tmp/dump.sql; }
