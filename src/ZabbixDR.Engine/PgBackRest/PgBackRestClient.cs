@@ -340,8 +340,8 @@ public sealed class PgBackRestClient
 
     /// <inheritdoc cref="RepositoryReader.FoldersAsync"/>
     internal Task<RepositoryContent> ListFoldersAsync(
-        INode node, PgBackRestBackup set, IEnumerable<string> folders, TimelinePath path, CancellationToken stop) =>
-        new RepositoryReader(On(node), node).FoldersAsync(set, folders, path, stop);
+        INode node, PgBackRestBackup set, IEnumerable<string> folders, TimelinePath path, long size,
+        CancellationToken stop) => new RepositoryReader(On(node), node).FoldersAsync(set, folders, path, size, stop);
 
     /// <summary>Searches the records that begin in a WAL segment of an archive.</summary>
     /// <exception cref="DrException"><c>SegmentUnreadable</c>, and those of <see cref="INode"/>.</exception>

@@ -354,6 +354,19 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
         };
     }
 
+    /// <summary>Prints the size of the segments, as one of them states it.</summary>
+    public ObservingCommand ReadSegmentSize(int repository, string archive, string segment) => new(
+        "sh",
+        ["-c", SegmentSizes.Script, "sh", $"archive/{Stanza}/{archive}", segment, .. OnFiles(repository)])
+    {
+        User = User,
+        TimeLimit = QueryLimit,
+        AcceptedExitCodes = [0, 1],
+        Title = $"pgbackrest --stanza={Stanza} --repo={repository} repo-get {segment}",
+        Question = Question("segment-size", Stanza, repository, archive, segment),
+        IsSteady = true,
+    };
+
     /// <summary>Checks that a segment continues the one before it. The node prints only the answer.</summary>
     public ObservingCommand ReadLink(
         int? repository, string before, string segment, string wal = "", long offset = 0) =>

@@ -68,6 +68,7 @@ internal static class PgBackRestQuestions
         commands.ListManifests(Repository, TimeSpan.Zero),
         commands.Verify(Repository, TimeSpan.Zero),
         .. s_archives.Keys.Select(archive => commands.ReadHistory(Repository, archive, Timeline)),
+        .. s_archives.Keys.Select(archive => commands.ReadSegmentSize(Repository, archive, Segment)),
         .. from following in new string[][] { [], [NextSegment], [NextSegment, LaterSegment] }
            from wanted in new[] { Last, Ends, Points, Transaction }
            select commands.FindInSegment(Repository, Segment, new WalQuestion(wanted), TimeSpan.Zero, following),

@@ -6,6 +6,7 @@ using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Topology;
@@ -63,6 +64,7 @@ internal sealed class JobPrograms(DeploymentSession deployment)
         var database = ShellQuoting.Quote([deployment.Topology.Postgres!.Database]);
         var functions = $"configuration={configuration} stanza={stanza} database={database}\n"
             + $"faults_program={ShellQuoting.Quote([NodeScript.Read("repository-faults.awk")])}\n"
+            + $"{SegmentSizes.JobFunction}\n"
             + $"missing_key={SetDamage.Key}\n{MissingFiles.Function}\n{NodeScript.Read("backup-jobs.sh")}\n"
             + $"{HistoryJobs.Functions(deployment.Layout.HasPatroni)}\n";
         if (RepositoryHost.ReachedBy(deployment.Topology, host.Node.Definition).Any(one => one.KeepsBackups))

@@ -169,6 +169,9 @@ repository_faults() {
         printf '%s\n' "$info" | grep -aoE "$members" | sed 's/^/info /'
         printf '%s\n' "$manifests" | sed 's/^/backup /'
         printf '%s\n' "$archive" | sed 's/^/archive /'
+        for file in $(printf '%s\n' "$archive" | grep -oE '^[0-9.-]+/[0-9A-F]{16}/[0-9A-F]{24}-' | sort -u -t / -k 1,1); do
+            echo "size ${file%%/*} $(file=${file%-} && eval "segment_size archive/\"\$stanza\"/${file%%/*} ${file##*/} $2")"
+        done
         for file in $(printf '%s\n' "$archive" | grep -E '^[0-9.-]+/[0-9A-F]{8}[.]history$'); do
             eval "$2 repo-get archive/\"\$stanza\"/$file" | awk -v file="${file%.history}" '
                 BEGIN { sub("/", " ", file) } { print "history", file, $0 }'

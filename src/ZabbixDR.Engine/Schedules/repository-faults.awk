@@ -1,6 +1,7 @@
 # Finds the faults that pgBackRest's verify does not report. Backups/Faults has the same rules.
 # Input: lines that begin with their kind: info (one member of the JSON), backup and archive (a path of the listing),
-# and history (the archive, the timeline, and one line of its history file).
+# history (the archive, the timeline, and one line of its history file), and size (the archive, and the size that one
+# of its segments states).
 # Variables: wal_sets and wal_type (the options retention-archive and retention-archive-type).
 # Output: one line for each fault.
 
@@ -37,6 +38,7 @@ $1 == "archive" && split($2, part, "/") == 3 && substr(part[3], 25, 1) == "-" {
     if (substr(part[3], 1, 24) > newest[key] "") newest[key] = substr(part[3], 1, 24)
     paths[key] += 0
 }
+$1 == "size" && $3 >= 2 ^ 20 { sub(/.*-/, "", $2); stated[$2] = $3 }
 $1 == "history" && $4 ~ /^[0-9]+$/ {
     sub(/.*-/, "", $2)
     key = $2 SUBSEP hex($3)
@@ -78,12 +80,8 @@ function follow(key, set,    database, number, last, i, gap, end) {
 }
 
 END {
-    size = 2 ^ 24
-    for (bytes = 2 ^ 20; bytes <= 2 ^ 30; bytes *= 2) {
-        for (set = 1; set <= sets && (!start[set] || name_at(bytes, set) == substr(start[set], 9)); set++) continue
-        if (set > sets && (bytes == 2 ^ 24 || !fitting++)) size = bytes
-    }
     for (set = sets; set > 0; set--) {
+        if (!size_in[db[set]] && start[set]) size_in[db[set]] = size_from(set)
         without_wal[set] = wal_sets > 0 && counted >= wal_sets + 0
         counted += type[set] == "full" || wal_type == "incr" || type[set] == wal_type
         if (!past[set] && start[set] && (!(db[set] in retained) || start[set] < retained[db[set]])) {
@@ -98,6 +96,11 @@ END {
     for (set = 1; set <= sets; set++) {
         if (!(label[set] in manifest)) fault(label[set] " has lost its folder or its manifest.")
         if (!start[set]) continue
+        if (!(size = size_in[db[set]] ? size_in[db[set]] : stated[db[set]])) {
+            if (has(db[set], start[set])) fault("the size of the WAL segments cannot be read.")
+            else fault(label[set] " has lost its WAL segment " start[set] ".")
+            continue
+        }
         for (number = number_of(start[set]); number <= number_of(stop[set]); number++) {
             segment = name_of(hex(substr(start[set], 1, 8)), number)
             if (!has(db[set], segment)) fault(label[set] " has lost its WAL segment " segment ".")
@@ -115,7 +118,10 @@ END {
     }
 }
 
-# The name of a set's first segment without its timeline, if segments had this size.
-function name_at(bytes, set) {
-    return sprintf("%08X%08X", int(lsn_start[set] / 2 ^ 32), int(lsn_start[set] % 2 ^ 32 / bytes))
+# The segment size with which a set's start position is in its first segment, or 0 if several sizes fit.
+function size_from(set,    bytes, found, count) {
+    for (bytes = 2 ^ 20; bytes <= 2 ^ 30; bytes *= 2) {
+        if (int(lsn_start[set] % 2 ^ 32 / bytes) == hex(substr(start[set], 17, 8))) { found = bytes; count++ }
+    }
+    return count == 1 ? found : 0
 }

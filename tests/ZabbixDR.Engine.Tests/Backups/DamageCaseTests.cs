@@ -104,6 +104,20 @@ public sealed class DamageCaseTests : IDisposable
         }
     }
 
+    // With segments of 64 MB, 3F is the last one of a folder.
+    [Theory]
+    [InlineData("67108864", "")]
+    [InlineData("16777216", "the WAL has a gap at 000000010000000000000040")]
+    [InlineData("", "the size of the WAL segments cannot be read")]
+    public void The_job_takes_the_segment_size_from_a_segment_if_no_set_tells_it(string size, string fault)
+    {
+        Write("size", size);
+        var cluster = new ArchivedCluster().Write(1, 0, 0, 0x40).Write(1, 0x100, 0x40, 2).Set(New, 1, 0, 0);
+
+        Assert.Equal(fault.Length > 0, Verdicts(Content(cluster)).Job);
+        Assert.Contains(fault, Read("log"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void The_job_reports_an_empty_mount_point_as_such()
     {
@@ -199,6 +213,7 @@ public sealed class DamageCaseTests : IDisposable
             $"""
             set -u; cd {_programs.Folder}; log=log stanza=zabbix configuration=conf; : >log
             faults_program={ShellQuoting.Quote([NodeScript.Read("repository-faults.awk")])}
+            segment_size() ( cat size 2>/dev/null )
             {NodeScript.Read("backup-jobs.sh")}
             verify 'cat report' 'cat info' files 1 >>log
             exit $failed

@@ -97,7 +97,7 @@ public sealed class ResetGuardTests
         var backups = new StanzaContent(hasKeptSet ? [kept, set] : [set], []) { Repositories = [1] };
         var files = Enumerable.Range(3, archivedUpTo - 2).Select(number => s_path.At(number, Size).Name(Size))
             .Select(name => new RepositoryFile($"17-1/{name[..16]}/{name}-{new string('a', 40)}.gz", 100, default));
-        var wal = new ClusterWal(Size, s_path, [new(2, 10), new(2, 11)], WalArchive.Of(files, []));
+        var wal = new ClusterWal(Size, s_path, [new(2, 10), new(2, 11)], WalArchive.Of(files, Size));
         var state = new DeploymentState(readings with { Backups = new(backups) });
         return RebuildCheck.Of(state, wal, [new(1, 1), new(1, 6), new(1, 7)], control, isFromBackup);
     }

@@ -63,7 +63,7 @@ internal sealed record RecentWal(ArchiveConflict? Conflict, IReadOnlyList<Recent
                 where set is not null && own.LastSegment is not null
                 let open = path.At(position.Position / size, size)
                 let folders = Folders(path, size, set, own.LastSegment!, [waiting, open])
-                select deployment.PgBackRest.ListFoldersAsync(node, set, folders, path, cancellation));
+                select deployment.PgBackRest.ListFoldersAsync(node, set, folders, path, size, cancellation));
     }
 
     // The folders from the set to the end of the archive, and those in which the server's own WAL may collide.

@@ -15,6 +15,10 @@ namespace ZabbixDR.Engine.PgBackRest.Output;
 /// <param name="Text">The message.</param>
 internal sealed partial record ConsoleLine(DateTimeOffset? Time, string Level, int? Code, string Text)
 {
+    /// <summary>A shell function that filters as <see cref="Split"/> does. The answer may be binary.</summary>
+    public const string WithoutWarnings =
+        """without_warnings() { LC_ALL=C sed -e '/^[-0-9 :.]*P00 *WARN: /d' -e :rest -e 'n; b rest' "$@"; }""";
+
     private const string TimeFormat = "yyyy-MM-dd HH:mm:ss.fff";
 
     /// <summary>Reads a line; null if it is not the first line of a message.</summary>

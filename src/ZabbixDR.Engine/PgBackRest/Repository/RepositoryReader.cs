@@ -8,11 +8,13 @@ using ZabbixDR.Engine.PgBackRest.Wal;
 namespace ZabbixDR.Engine.PgBackRest.Repository;
 
 /// <summary>
-/// Reads a repository's listings and the history files of its timelines, but neither the content of backup sets nor
-/// WAL.
+/// Reads a repository's listings and the history files of its timelines, but not the content of backup sets. Of the
+/// WAL, it reads at most the size of the segments.
 /// </summary>
 internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
 {
+    public SegmentSizes Sizes { get; } = new(commands, node);
+
     /// <summary>Reads one repository.</summary>
     /// <param name="repository">The repository's number.</param>
     /// <param name="backups">Its backup sets, as reported by info.</param>
@@ -28,10 +30,11 @@ internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
         var archived = ListAsync(commands.ListArchive(repository, timeLimit), cancellation);
         await Task.WhenAll(listing, archived).ConfigureAwait(false);
         var manifests = await listing.ConfigureAwait(false);
-        var archives = WalArchive.Of(await archived.ConfigureAwait(false), backups);
         var withWays = new List<WalArchive>();
-        foreach (var archive in archives)
+        foreach (var folder in WalArchive.FoldersIn(await archived.ConfigureAwait(false)))
         {
+            var size = await SegmentSizeAsync(repository, folder, backups, cancellation).ConfigureAwait(false);
+            var archive = WalArchive.Read(folder.Key, folder, size);
             var ways = await WaysAsync(repository, archive, backups, cancellation).ConfigureAwait(false);
             withWays.Add(archive with { Ways = ways });
         }
@@ -70,13 +73,13 @@ internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
 
     /// <summary>A repository as if it had only one set, one path of timelines and these folders of WAL.</summary>
     public async Task<RepositoryContent> FoldersAsync(
-        PgBackRestBackup set, IEnumerable<string> folders, TimelinePath path, CancellationToken cancellation)
+        PgBackRestBackup set, IEnumerable<string> folders, TimelinePath path, long size, CancellationToken cancellation)
     {
         var id = $"{set.DatabaseVersion}-{set.DatabaseId}";
         var listed = await Task.WhenAll(folders.Select(async folder =>
             (await ListAsync(commands.ListSegments(set.Repository, id, folder), cancellation).ConfigureAwait(false))
                 .Select(file => file with { Path = $"{id}/{folder}/{file.Path}" }))).ConfigureAwait(false);
-        var archives = WalArchive.Of(listed.SelectMany(files => files), [set])
+        var archives = WalArchive.Of(listed.SelectMany(files => files), size)
             .Select(archive => archive with { Ways = path.Timelines.ToDictionary(timeline => timeline, _ => path) });
         return new(set.Repository, node.Name, [set], [.. archives], new Dictionary<string, RepositoryFile>());
     }
@@ -94,6 +97,25 @@ internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
                where name.EndsWith(".manifest.gz", StringComparison.Ordinal) && SafeName.Is(name, "/")
                select $"{commands.HistoryFolder}/{name}",
         ];
+    }
+
+    private async Task<long> SegmentSizeAsync(
+        int repository, IGrouping<string, RepositoryFile> folder, IEnumerable<PgBackRestBackup> backups,
+        CancellationToken cancellation)
+    {
+        if (SegmentSizes.Of(backups.Where(set => set.DatabaseId == WalArchive.DatabaseOf(folder.Key))) is { } size)
+        {
+            return size;
+        }
+
+        var names = folder.Select(file => WalArchive.SegmentIn(file.Path.Split('/')[^1])).OfType<string>()
+            .Order(StringComparer.Ordinal).ToList();
+        string[] tried = names is [] ? [] : [.. new[] { names[^1], names[names.Count / 2], names[0] }.Distinct()];
+
+        // Without any segment, each set has lost its WAL, whatever the size.
+        return tried is []
+            ? WalSegment.DefaultSize
+            : await Sizes.ReadAsync(repository, folder.Key, tried, cancellation).ConfigureAwait(false);
     }
 
     private async Task<Dictionary<int, TimelinePath>> WaysAsync(

@@ -21,20 +21,30 @@ internal static class BackupWal
                 node, $"the set {backup.Label} does not record the WAL that makes it consistent");
         }
 
-        var knownSize = backup.LsnStart is { } lsn ? WalSegment.SizeFrom(start, PgLsn.Parse(lsn)) : null;
-        var size = knownSize ?? WalSegment.DefaultSize;
-        var (first, last) = (WalSegment.Parse(start, size)!.Value, WalSegment.Parse(stop, size)!.Value);
         var archive = $"{backup.DatabaseVersion}-{backup.DatabaseId}";
-        foreach (var folder in Segments(first, last, size).GroupBy(name => name[..WalSegment.FolderLength]))
+        if (SegmentSizes.Of([backup]) is not { } size)
         {
-            var archived = await reader.SegmentsAsync(backup.Repository, archive, folder.Key, cancellation)
+            await RequireAllAsync([start]).ConfigureAwait(false);
+            size = await reader.Sizes.ReadAsync(backup.Repository, archive, [start], cancellation)
                 .ConfigureAwait(false);
-            if (folder.FirstOrDefault(name => !archived.Contains(name)) is { } missing)
+        }
+
+        var (first, last) = (WalSegment.Parse(start, size)!.Value, WalSegment.Parse(stop, size)!.Value);
+        await RequireAllAsync(Segments(first, last, size)).ConfigureAwait(false);
+
+        async Task RequireAllAsync(IEnumerable<string> names)
+        {
+            foreach (var folder in names.GroupBy(name => name[..WalSegment.FolderLength]))
             {
-                throw PgBackRestErrors.BackupUnproven(
-                    node,
-                    $"the set {backup.Label} needs the WAL from {start} to {stop}, "
-                        + $"and {missing} is not in the archive of repository {backup.Repository}");
+                var archived = await reader.SegmentsAsync(backup.Repository, archive, folder.Key, cancellation)
+                    .ConfigureAwait(false);
+                if (folder.FirstOrDefault(name => !archived.Contains(name)) is { } missing)
+                {
+                    throw PgBackRestErrors.BackupUnproven(
+                        node,
+                        $"the set {backup.Label} needs the WAL from {start} to {stop}, "
+                            + $"and {missing} is not in the archive of repository {backup.Repository}");
+                }
             }
         }
     }

@@ -48,15 +48,19 @@ internal sealed partial record WalArchive
 
     /// <summary>The archives in a listing of <c>archive/STANZA</c>.</summary>
     /// <param name="files">The files.</param>
-    /// <param name="backups">The repository's backup sets, from which the size of a segment is known.</param>
-    public static IReadOnlyList<WalArchive> Of(
-        IEnumerable<RepositoryFile> files, IReadOnlyList<PgBackRestBackup> backups) =>
-    [
-        .. files.Select(file => (File: file, Match: Folder().Match(file.Path))).Where(entry => entry.Match.Success)
-            .GroupBy(entry => entry.Match.Groups["id"].Value)
-            .Select(folder => Read(folder.Key, [.. folder.Select(entry => entry.File)], backups))
-            .OrderBy(archive => archive.DatabaseId),
-    ];
+    /// <param name="segmentSize">The size of their segments.</param>
+    public static IReadOnlyList<WalArchive> Of(IEnumerable<RepositoryFile> files, long segmentSize) =>
+        [.. FoldersIn(files).Select(folder => Read(folder.Key, folder, segmentSize))];
+
+    /// <summary>The files of such a listing by the id of their archive, oldest database first.</summary>
+    public static IEnumerable<IGrouping<string, RepositoryFile>> FoldersIn(IEnumerable<RepositoryFile> files) =>
+        files.Select(file => (File: file, Match: Folder().Match(file.Path))).Where(entry => entry.Match.Success)
+            .GroupBy(entry => entry.Match.Groups["id"].Value, entry => entry.File)
+            .OrderBy(folder => DatabaseOf(folder.Key));
+
+    /// <summary>The number of the database in an archive's id.</summary>
+    public static int DatabaseOf(string id) => int.Parse(
+        id.AsSpan(id.IndexOf('-', StringComparison.Ordinal) + 1), NumberStyles.None, CultureInfo.InvariantCulture);
 
     /// <summary>
     /// The path of a segment's file within the repository; for a missing segment, the beginning of that path.
@@ -82,15 +86,9 @@ internal sealed partial record WalArchive
             ? name[..WalSegment.NameLength]
             : null;
 
-    private static WalArchive Read(
-        string id, IReadOnlyList<RepositoryFile> files, IReadOnlyList<PgBackRestBackup> backups)
+    /// <summary>The archive with the files of one of <see cref="FoldersIn"/>.</summary>
+    public static WalArchive Read(string id, IEnumerable<RepositoryFile> files, long size)
     {
-        var number = id.AsSpan(id.IndexOf('-', StringComparison.Ordinal) + 1);
-        var database = int.Parse(number, NumberStyles.None, CultureInfo.InvariantCulture);
-        var size = backups
-            .Where(backup => backup is { WalStart: not null, LsnStart: not null } && backup.DatabaseId == database)
-            .Select(backup => WalSegment.SizeFrom(backup.WalStart!, PgLsn.Parse(backup.LsnStart!)))
-            .FirstOrDefault(found => found is not null) ?? WalSegment.DefaultSize;
         var segments = new Dictionary<WalSegment, RepositoryFile>();
         var uploading = new HashSet<WalSegment>();
         var histories = new HashSet<int>();
@@ -117,7 +115,7 @@ internal sealed partial record WalArchive
         return new WalArchive
         {
             Id = id,
-            DatabaseId = database,
+            DatabaseId = DatabaseOf(id),
             SegmentSize = size,
             Segments = segments,
             Uploading = uploading,

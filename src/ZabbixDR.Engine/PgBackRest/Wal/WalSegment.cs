@@ -44,6 +44,9 @@ internal readonly record struct WalSegment(int Timeline, long Number) : ICompara
             : null;
     }
 
+    /// <summary>Whether PostgreSQL allows this segment size.</summary>
+    public static bool IsSize(long size) => size is >= SmallestSize and <= LargestSize && long.IsPow2(size);
+
     /// <summary>Its name.</summary>
     public string Name(long size)
     {

@@ -55,7 +55,7 @@ public sealed class LastCommitCheckTests
             .Concat(Enumerable.Range(3, last - 2).Select(number => new WalSegment(2, number)));
         var files = segments.Select(one => one.Name(WalSegment.DefaultSize))
             .Select(name => new RepositoryFile($"17-1/0/{name}-{new string('a', 40)}.gz", 1, default));
-        var archive = WalArchive.Of(files, [])[0] with
+        var archive = WalArchive.Of(files, WalSegment.DefaultSize)[0] with
         {
             Ways = new Dictionary<int, TimelinePath> { [2] = TimelinePath.Parse("1\t0/3000100\tpromoted", 2)! },
         };
