@@ -26,6 +26,9 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     // signal.
     public static readonly int[] OwnCodes = [0, .. Enumerable.Range(25, 101)];
 
+    // pgBackRest warns of an unknown option on standard output, before it has read its log options.
+    private const string ToPipe = "/dev/fd/4 4>&1";
+
     private static readonly string s_harmlessOptions = EmbeddedText.Read("harmless-options.sed");
     private static readonly string s_findInWal = EmbeddedText.Read("find-in-wal.awk");
     private static readonly string[] s_keepAll = ["--no-expire-auto"];
@@ -341,7 +344,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
 
         // awk ends where the records end. cat takes the rest, so that pgBackRest can write all of it.
         var script = "repository=$1 wanted=$2 program=$3; shift 3; "
-            + $"for segment; do {fetch} --repo=\"$repository\" archive-get \"$segment\" /dev/stdout || break; done"
+            + $"for segment; do {fetch} --repo=\"$repository\" archive-get \"$segment\" {ToPipe} >&2 || break; done"
             + " | { nice od -An -v -tx8 -w8 | nice awk -v wanted=\"$wanted\" \"$program\"; "
             + "found=$?; cat >/dev/null; exit $found; }";
         return new ObservingCommand("sh", ["-c", script, "sh", $"{repository}", wanted.Text, s_findInWal, .. segments])
@@ -383,8 +386,8 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     {
         const string Failed = "echo \"ERROR: [$?]: it failed\" >&3";
         string[] place = data is null ? [] : [$"--pg1-path={data}"];
-        var fetch = $"{ShellQuoting.Quote([.. FetchSegment(repository), .. place])} \"${{name%-*}}\" /dev/stdout";
-        var script = $"exec 3>&1; for name; do sum=$({{ {fetch} 2>&3 || {Failed}; }} | sha1sum) || exit; "
+        var fetch = $"{ShellQuoting.Quote([.. FetchSegment(repository), .. place])} \"${{name%-*}}\" {ToPipe}";
+        var script = $"exec 3>&1; for name; do sum=$({{ {fetch} >&3 2>&3 || {Failed}; }} | sha1sum) || exit; "
             + "[ \"${sum%% *}\" = \"${name#*-}\" ] || { echo \"@${name%-*}\"; break; }; done";
         return new ObservingCommand("sh", ["-c", script, "sh", .. names])
         {

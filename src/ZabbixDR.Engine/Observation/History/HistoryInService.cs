@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Keeping;
+using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.PgBackRest.Wal;
 
 namespace ZabbixDR.Engine.Observation.History;
@@ -58,7 +59,8 @@ internal static class HistoryInService
         {
             var read = deployment.PgBackRest.On(node)
                 .ReadHistory(set.Repository, $"{set.DatabaseVersion}-{set.DatabaseId}", timeline);
-            path = TimelinePath.Parse((await node.RunAsync(read, cancellation).ConfigureAwait(false)).Output, timeline);
+            var result = await node.RunAsync(read, cancellation).ConfigureAwait(false);
+            path = TimelinePath.Parse(ConsoleLine.AnswerOf(result), timeline);
         }
 
         return path ?? TimelinePath.Alone(timeline);

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.PgBackRest.Output;
 
@@ -78,6 +79,9 @@ internal sealed partial record ConsoleLine(DateTimeOffset? Time, string Level, i
 
         return (warnings, reader.UnreadSequence);
     }
+
+    /// <summary>The answer of <see cref="Split"/> as text.</summary>
+    public static string AnswerOf(CommandResult result) => Encoding.UTF8.GetString(Split(result.Bytes).Answer);
 
     private static DateTimeOffset? ReadTime(ReadOnlySpan<char> text) =>
         DateTimeOffset.TryParseExact(

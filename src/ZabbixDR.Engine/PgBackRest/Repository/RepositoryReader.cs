@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Info;
@@ -156,7 +155,6 @@ internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
             throw PgBackRestErrors.From(node.Name, command, result.ExitCode, BackupConsole.ErrorIn(result.Error));
         }
 
-        var answer = Encoding.UTF8.GetString(ConsoleLine.Split(result.Bytes).Answer);
-        return result with { Output = SafeText.OfJson(answer) };
+        return result with { Output = SafeText.OfJson(ConsoleLine.AnswerOf(result)) };
     }
 }

@@ -6,9 +6,10 @@
 # The layout is that of xlog_internal.h and xlogrecord.h, unchanged from PostgreSQL 9.5 to 18.
 wal=$1 before=$2 segment=$3 offset=$4
 shift 4
+# pgBackRest may print a warning on standard output, so the segment takes another way into the pipe.
 get() {
     name=$1 && shift
-    if [ -n "$wal" ] && [ -f "$wal/$name" ]; then cat -- "$wal/$name"; else "$@" "$name" /dev/stdout; fi
+    if [ -n "$wal" ] && [ -f "$wal/$name" ]; then cat -- "$wal/$name"; else "$@" "$name" /dev/fd/4 4>&1 >&2; fi
 }
 # Prints 24 bytes from the offset $1 on as numbers, without the header of a page in between.
 header() {

@@ -45,7 +45,8 @@ recover() {
 }
 
 if recover >said && eval "$COPY_PSQL" <read.sql 2>said; then code=0; else code=$?; fi
-head -n 10 said | sed 's/^/@said read /'
+# The error comes last, after the warnings of each login.
+tail -n 10 said | sed 's/^/@said read /'
 echo "@code read $code"
 if [ -n "$commit" ]; then kill -s QUIT "$COPY_SERVER" 2>/dev/null || :; fi
 tell kept

@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Prerequisites;
 
@@ -10,7 +11,7 @@ namespace ZabbixDR.Engine.Recovery.ForeignTimeline;
 /// <summary>Copies a timeline out of the archive to a node, as a transient unit.</summary>
 internal sealed record CopyTimeline : UnitStep
 {
-    private static readonly string s_script = NodeScript.Read("copy-timeline.sh");
+    private static readonly string s_script = $"{ConsoleLine.WithoutWarnings}\n{NodeScript.Read("copy-timeline.sh")}";
 
     public required string User { get; init; }
     public required IReadOnlyList<string> Command { get; init; }

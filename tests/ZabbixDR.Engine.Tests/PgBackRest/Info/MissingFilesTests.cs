@@ -33,6 +33,10 @@ public sealed class MissingFilesTests : IDisposable
         Assert.Equal(missing, Find(Manifest("10"), $"{Catalog("10")}\n@file base/5/20 missing", isNew));
 
     [Fact]
+    public void What_the_server_says_at_the_login_is_no_row_of_the_catalog() => Assert.Equal(
+        (0, "", ""), Run(Print(Manifest("10 30")), $"echo @file base/5/20 >&2; {Print(Catalog("10"))}", isNew: true));
+
+    [Fact]
     public void A_relation_that_is_dropped_while_the_catalog_is_read_does_not_count()
     {
         var asked = Path.Combine(_programs.Folder, "asked");
@@ -58,8 +62,8 @@ public sealed class MissingFilesTests : IDisposable
 
     [Theory]
     [InlineData("head -n 5", "true", 1)]
-    [InlineData("cat", "echo FATAL: too many clients; false", 1)]
-    [InlineData("cat", "echo 'FATAL:  database \"zabbix\" does not exist'; false", 0)]
+    [InlineData("cat", "echo FATAL: too many clients >&2; false", 1)]
+    [InlineData("cat", "echo 'FATAL:  database \"zabbix\" does not exist' >&2; false", 0)]
     public void What_cannot_be_read_is_a_failure_unless_the_database_is_gone(string filter, string catalog, int code) =>
         Assert.Equal(code, Run($"{Print(Manifest("10"))} | {filter}", catalog, isNew: true).Code);
 

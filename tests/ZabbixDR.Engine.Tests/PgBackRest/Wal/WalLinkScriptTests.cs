@@ -37,11 +37,13 @@ public sealed class WalLinkScriptTests : IDisposable
         await File.WriteAllBytesAsync($"{_folder}/before", before[..Size]);
         await File.WriteAllBytesAsync($"{_folder}/segment", segment);
 
-        Assert.Equal(expected, await RunAsync());
+        Assert.Equal(expected, await RunAsync(_folder, "false"));
+        Assert.Equal(expected, await RunAsync("", "sh", "-c", """echo P00 WARN: x; cat "$0/$1" >"$2" """, _folder));
     }
 
     [Fact]
-    public async Task A_segment_that_cannot_be_fetched_gives_no_answer() => Assert.Equal("", await RunAsync());
+    public async Task A_segment_that_cannot_be_fetched_gives_no_answer() =>
+        Assert.Equal("", await RunAsync(_folder, "false"));
 
     private static void Record(byte[] segment, int at, int length, long previous, int kind)
     {
@@ -53,10 +55,10 @@ public sealed class WalLinkScriptTests : IDisposable
         }
     }
 
-    private async Task<string> RunAsync()
+    private static async Task<string> RunAsync(string wal, params string[] fetch)
     {
         await using var node = LocalNode.Here();
-        var command = WalBreak.Command(_folder, "before", "segment", 0, ["false"]) with { AcceptedExitCodes = [0, 1] };
+        var command = WalBreak.Command(wal, "before", "segment", 0, fetch) with { AcceptedExitCodes = [0, 1] };
         return (await node.RunAsync(command, default)).Output.Trim();
     }
 }

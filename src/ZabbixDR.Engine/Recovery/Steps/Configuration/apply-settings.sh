@@ -39,8 +39,8 @@ kernel_settings() {
     for key in $(printf '%s\n' "$@" | assignments | cut -d ' ' -f 1 | sort -u); do
         wanted=$(printf '%s\n' "$all" | awk -v key="$key" '$1 == key { $1 = ""; v = substr($0, 2) } END { print v }')
         case $wanted in 0x*) wanted=$(printf %d "$wanted") ;; esac
-        if ! now=$(sysctl --values "$key" 2>&1); then
-            echo "$now"
+        if ! now=$(sysctl --values "$key" 2>/dev/null); then
+            sysctl --values "$key"
             status=1
         elif now=$(printf '%s\n' "$now" | awk '{ $1 = $1; print }') && [ "$now" != "$wanted" ]; then
             echo "$key is $now instead of $wanted"
