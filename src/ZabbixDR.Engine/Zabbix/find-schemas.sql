@@ -9,5 +9,5 @@ FROM pg_class own JOIN pg_namespace space ON space.oid = relnamespace JOIN pg_ro
     LEFT JOIN pg_attribute ON attrelid = own.oid AND relname = 'ha_node' AND relkind = 'r' AND attname = 'lastaccess'
         AND atttypid = 'int4'::regtype
 WHERE relname IN ('dbversion', 'ha_node', 'hosts', 'items', 'history_uint') AND relkind IN ('r', 'p')
-    AND relpersistence = 'p'
+    AND relpersistence <> 't'
 GROUP BY space.oid, nspname HAVING count(*) > 2 ORDER BY count(*) DESC, min(own.oid)

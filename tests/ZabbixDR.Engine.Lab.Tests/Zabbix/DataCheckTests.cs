@@ -83,6 +83,33 @@ public sealed class DataCheckTests(PlainPostgres postgres) : IClassFixture<Plain
         }
     }
 
+    [Fact]
+    public async Task The_unlogged_tables_of_Zabbix_are_named_in_an_order_in_which_they_can_be_cured()
+    {
+        const string Unlogged =
+            """
+            ALTER TABLE history_uint SET UNLOGGED;
+            CREATE UNLOGGED TABLE scratch_of_another_owner (n int);
+            CREATE TABLE parted (clock int) PARTITION BY RANGE (clock);
+            CREATE SCHEMA parts;
+            CREATE UNLOGGED TABLE parts."Part 'one'" PARTITION OF parted DEFAULT;
+            ALTER TABLE parted OWNER TO zabbix;
+            ALTER TABLE expressions SET UNLOGGED;
+            ALTER TABLE regexps SET UNLOGGED
+            """;
+        var server = await postgres.CreateAsync("7.0");
+        await postgres.QueryAsync(server.Database, Unlogged, "postgres");
+
+        var check = await CheckAsync(server);
+        await postgres.QueryAsync(server.Database, check.Unlogged!.Cure, "postgres");
+
+        Assert.Equal(
+            ["parts.\"Part 'one'\"", "public.history_uint", "public.regexps", "public.expressions"],
+            check.Unlogged.Names);
+        Assert.Equal((null, "zabbix"), (check.WhyIncomplete, check.Owner));
+        Assert.Null((await CheckAsync(server)).Unlogged);
+    }
+
     private async Task<DataCheck> CheckAsync(PostgresSettings settings)
     {
         var server = new StandaloneServer("test", postgres.Programs, "", null, settings) { Options = [] };

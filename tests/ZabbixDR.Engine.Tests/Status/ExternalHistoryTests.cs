@@ -34,10 +34,21 @@ public sealed class ExternalHistoryTests
             ],
         });
 
-        var row = new HistoryBackedUp().First(state);
+        var row = new HistoryBackedUp().Rows(state, default)[0];
 
         Assert.Equal(stores is null ? CheckStatus.Pass : CheckStatus.Warn, row.Status);
         Assert.Equal(stores ?? row.Expected, row.Actual);
         Assert.Equal(isHealthy, JudgeScenario.Of(state).IsHealthy);
+    }
+
+    [Fact]
+    public void An_unlogged_table_fails_the_same_check_with_its_cure()
+    {
+        var state = new SampleDeployment().Where(all => all);
+
+        var row = Assert.Single(new HistoryBackedUp().Rows(state, new(new UnloggedTables(["public.history"]))));
+
+        Assert.Equal(CheckStatus.Fail, row.Status);
+        Assert.EndsWith("ALTER TABLE public.history SET LOGGED;", row.Remediation, StringComparison.Ordinal);
     }
 }

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Acceptance;
 
@@ -20,7 +21,8 @@ internal sealed class AcceptanceErrors(string node, string what, StandaloneServe
 
     /// <summary>Whether the same data would fail with the error of this id again, whatever is repaired.</summary>
     public static bool IsFinal(string id) => id is nameof(LastCommitMissed) or nameof(LastWalMissing)
-        or nameof(LastCommitOnNewerTimeline) or nameof(RecoveredDataDamaged) or nameof(DatabaseMissing);
+        or nameof(LastCommitOnNewerTimeline) or nameof(RecoveredDataDamaged) or nameof(DatabaseMissing)
+        or nameof(UnloggedTablesEmpty);
 
     /// <summary>Throws if the database cannot be opened at all. No switch accepts that.</summary>
     public void RequireDatabase(DataCheck data)
@@ -41,8 +43,26 @@ internal sealed class AcceptanceErrors(string node, string what, StandaloneServe
             error => texts.Any(text => error.Contains(text, StringComparison.Ordinal)));
     }
 
-    /// <summary>The error for damage, or for a check that is incomplete; null if the data has passed.</summary>
-    public DrException? Of(DataCheck data) => data switch
+    /// <summary>The error for damage, an incomplete check or unlogged tables; null if the data has passed.</summary>
+    public DrException? Of(DataCheck data) => (OfPages(data), data.Unlogged) switch
+    {
+        (var fault, null) => fault,
+        (null, { } tables) => UnloggedTablesEmpty(tables),
+
+        // One switch accepts both, so the user must see both.
+        ({ } fault, { } tables) => fault.With($"These unlogged tables are empty too: {tables.Listed}."),
+    };
+
+    /// <summary>What the result says if the user accepts the fault of <see cref="Of"/>.</summary>
+    public string Accepted(DataCheck data)
+    {
+        var empty = data.Unlogged is { } tables
+            ? $"The unlogged tables have lost their rows: {tables.Listed}. {tables.RemedyIn(Database)}"
+            : null;
+        return string.Join(' ', new[] { OfPages(data) is null ? null : AcceptedPages(data), empty }.OfType<string>());
+    }
+
+    private DrException? OfPages(DataCheck data) => data switch
     {
         { Damage.Repairs: [_, ..] } => RecoveredDataNeedsRepair(data.Damage),
         { Damage: { } damage } => RecoveredDataDamaged(damage),
@@ -50,8 +70,7 @@ internal sealed class AcceptanceErrors(string node, string what, StandaloneServe
         _ => null,
     };
 
-    /// <summary>What the result says if the user accepts the fault of <see cref="Of"/>.</summary>
-    public string Accepted(DataCheck data) => data.Damage switch
+    private string AcceptedPages(DataCheck data) => data.Damage switch
     {
         null => $"Database {Database} went into service unchecked: {data.WhyIncomplete}",
         { Repairs: [] } => $"Damage was accepted: {data.Damage.Finding}. Repair or empty those tables, and take a "
@@ -97,6 +116,15 @@ internal sealed class AcceptanceErrors(string node, string what, StandaloneServe
         what,
         $"the recovered data is damaged: {damage.Finding}",
         $"The damaged data is not in use. To use it anyway: {ResumeDamaged}.").CausedBy(damage);
+
+    /// <error>Tables of Zabbix were unlogged, so the recovery has brought them back empty.</error>
+    private DrException UnloggedTablesEmpty(UnloggedTables tables) => DrException.Of(
+        DrErrorKind.InvalidData,
+        node,
+        what,
+        $"these tables of Zabbix are unlogged, and have come back empty: {tables.Listed}",
+        $"{NotInUse} No backup has their rows. If the old server still has them, dump them there with pg_dump, and "
+            + $"load them afterwards. To continue with the empty tables: {ResumeDamaged}.").CausedBy(tables);
 
     /// <error>The recovered database has damage that REINDEX or ANALYZE cures.</error>
     private DrException RecoveredDataNeedsRepair(DamagedData damage)

@@ -9,7 +9,8 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Recovery.Acceptance;
 
 /// <summary>
-/// The second half of the acceptance test: the recovered database is Zabbix's, and its tables and indexes can be read.
+/// The second half of the acceptance test: the recovered database is Zabbix's, its tables and indexes can be read,
+/// and none of them is unlogged.
 /// </summary>
 internal sealed partial class DataCheck
 {
@@ -23,7 +24,7 @@ internal sealed partial class DataCheck
     private static readonly string[] s_arguments =
     [
         ZabbixSchema.Query, EmbeddedText.ReadAsLine("check-pages.sql"), EmbeddedText.ReadAsLine("read-tables.sql"),
-        ZabbixContent.Query,
+        ZabbixContent.Query, UnloggedTables.Query,
     ];
 
     private static readonly string s_script = NodeScript.Read("check-data.sh");
@@ -37,6 +38,7 @@ internal sealed partial class DataCheck
         Errors = [.. _parts["failed"].Select(line => PgBackRestText.Printable(line.Split(' ', 2)[^1]))];
         Content = _parts["content"].LastOrDefault() is { } content ? ZabbixContent.Parse(content) : null;
         Damage = FindDamage();
+        Unlogged = _parts["unlogged"].Select(UnloggedTables.Parse).LastOrDefault(tables => tables.Names.Count > 0);
     }
 
     /// <summary>The errors of the queries that failed.</summary>
@@ -45,6 +47,9 @@ internal sealed partial class DataCheck
     public ZabbixContent? Content { get; }
 
     public DamagedData? Damage { get; }
+
+    /// <summary>Zabbix's tables that the recovery has emptied; null if there are none.</summary>
+    public UnloggedTables? Unlogged { get; }
 
     public bool HasChecksums => _parts["checksums"].Contains("on");
 

@@ -2,7 +2,7 @@
 # Checks Zabbix's database on a recovered server. $1 is a folder for work files, and $2 the command line of psql. The
 # other arguments are SQL. Each line of the output is a part with its answer, or "failed" with the part and the error.
 set -u
-errors=$1/check-errors psql=$2 schemas=$3 pages=$4 tables=$5 content=$6
+errors=$1/check-errors psql=$2 schemas=$3 pages=$4 tables=$5 content=$6 unlogged=$7
 # A warning of the server, such as one about a collation's version, is no part of the answer.
 ask() {
     part=$1 sql=$2
@@ -24,6 +24,7 @@ if [ "$answer" = t ]; then pages=; fi
 if [ -n "$pages" ]; then
     ask damage "$pages"
     ask damage "SET $hides_pages = off; SET $hides_checksums = off; $tables"
+    ask unlogged "$unlogged"
 fi
 
 # Of several schemas with Zabbix's tables, take the one that a Zabbix server has reported to last.

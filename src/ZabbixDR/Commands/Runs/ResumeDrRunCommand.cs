@@ -75,8 +75,8 @@ public sealed class ResumeDrRunCommand : RunCmdlet
     public SwitchParameter AcceptLoss { get; set; }
 
     /// <summary>
-    /// Puts the recovered data into service even if tables or indexes are damaged, or could not be checked. The result
-    /// then says so.
+    /// Puts the recovered data into service even if tables or indexes are damaged, could not be checked, or are
+    /// empty because they are unlogged. The result then says so.
     /// </summary>
     [Parameter]
     public SwitchParameter AcceptDamage { get; set; }

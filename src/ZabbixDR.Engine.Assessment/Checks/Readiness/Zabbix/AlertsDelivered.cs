@@ -22,7 +22,8 @@ internal sealed class AlertsDelivered : Check<AlertReading?>
 
     public override StateParts Parts => StateParts.Zabbix;
 
-    public override string? NotApplicable(DrTopology topology) => new HistoryBackedUp().NotApplicable(topology);
+    public override string? NotApplicable(DrTopology topology) =>
+        new ZabbixServers().NotApplicable(topology) ?? Sections.OnlyObserves(topology);
 
     public override IEnumerable<DrCheck> Evaluate(DeploymentState state, AlertReading? facts, CheckThresholds limits) =>
         facts is null

@@ -1,24 +1,51 @@
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Zabbix;
 
-/// <summary>Values that Zabbix writes to ClickHouse or Elasticsearch are in no backup of PostgreSQL.</summary>
-internal sealed class HistoryBackedUp : StateCheck
+/// <summary>
+/// What Zabbix writes to unlogged tables, to ClickHouse or to Elasticsearch is in no backup of PostgreSQL.
+/// </summary>
+internal sealed class HistoryBackedUp : Check<Fact<UnloggedTables>>
 {
     private const string Expected = "all history in PostgreSQL";
+    private const string Logged = "no unlogged table";
 
     public override string Id => "zabbix.history";
 
     public override string Title => "Zabbix's history is in the database that is backed up";
 
-    public override string Tries => "Reads HistoryProvider and HistoryStorageURL of each Zabbix server.";
+    public override string Tries => "Reads HistoryProvider and HistoryStorageURL of each Zabbix server. Looks in the "
+        + "primary's catalog for unlogged tables, partitions and chunks of Zabbix.";
 
-    public override StateParts Parts => StateParts.Zabbix;
+    public override StateParts Parts => StateParts.Zabbix | StateParts.ServerRoles;
 
     public override string? NotApplicable(DrTopology topology) =>
-        new ZabbixServers().NotApplicable(topology) ?? Sections.OnlyObserves(topology);
+        Sections.MissingPostgres(topology) ?? Sections.OnlyObserves(topology);
 
-    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits) =>
+    public override IEnumerable<DrCheck> Evaluate(
+        DeploymentState state, Fact<UnloggedTables> facts, CheckThresholds limits)
+    {
+        var (primary, database) = (state.Primary?.Name, state.Topology.Postgres!.Database);
+        return facts switch
+        {
+            { Unknown: { } failure } => OfServers(state).Prepend(Verdict.Unknown(failure, Logged)),
+            { Value: null } =>
+                OfServers(state).Append(Verdict.Skipped(null, "there is no primary to ask for unlogged tables")),
+            { Value.Names: [] } => OfServers(state).DefaultIfEmpty(Verdict.Pass(primary, Logged, Logged)),
+            { Value: var tables } => OfServers(state).Where(row => row.Status != CheckStatus.Pass).Prepend(
+                Verdict.Fail(primary, Logged, tables.Listed, tables.Finding, tables.RemedyIn(database))),
+        };
+    }
+
+    protected override async Task<Fact<UnloggedTables>> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation) => state.Primary is { } primary
+        ? await DrException.TryAsync(() => context.Deployment.Postgres.ReadInAsync(
+            context.Deployment.Nodes.Get(primary.Name), null, UnloggedTables.ReadAsync, cancellation))
+            .ConfigureAwait(false)
+        : default(Fact<UnloggedTables>);
+
+    private static IEnumerable<DrCheck> OfServers(DeploymentState state) =>
         state.Readings.Zabbix.Select(server => server.Settings switch
         {
             { Unknown: { } failure } => Verdict.Unknown(failure, Expected) with { Node = server.Name },

@@ -13,7 +13,7 @@ namespace ZabbixDR.Engine.Recovery.Copy.Drill;
 /// <checks commands="Invoke-PgRestoreDrill Invoke-DrDrill">
 /// <check id="drill.restore">pgBackRest restored the backup set.</check>
 /// <check id="drill.target">PostgreSQL replayed WAL to the target, or to the last archived commit.</check>
-/// <check id="drill.zabbix">Zabbix's tables and indexes can be read, and have no value from after the target.</check>
+/// <check id="drill.zabbix">Zabbix's tables are logged and can be read, and have no value after the target.</check>
 /// <check id="drill.amcheck">pg_amcheck finds the tables and indexes of all databases valid.</check>
 /// <check id="drill.checksums">The checksum of every page is correct.</check>
 /// </checks>
@@ -135,6 +135,7 @@ internal sealed record DrillReport(DrillScript Script, CopyOutput Output, UnitRe
             null => (CheckStatus.Fail, Last(Output.TextOf(CopyOutput.Data))),
             { Damage: { } damage } => (CheckStatus.Fail, damage.Finding),
             { WhyIncomplete: { } why } => (CheckStatus.Fail, $"database {Database} could not be checked: {why}"),
+            { Unlogged: { } tables } => (CheckStatus.Fail, tables.Finding),
             _ => Judge(Data.Content!),
         };
         return Check(PgDrillSubject.Zabbix, status, finding) with
@@ -142,7 +143,7 @@ internal sealed record DrillReport(DrillScript Script, CopyOutput Output, UnitRe
             ProgramError = Data is { Damage: null, Errors: [var error, ..] } ? error : null,
             Remediation = Data?.Damage switch
             {
-                null => null,
+                null => Data?.WhyIncomplete is null ? Data?.Unlogged?.RemedyIn(Database) : null,
                 { Repairs: [] } => $"{SameDamage} Follow Get-DrScenario, and take a full backup when it is intact.",
                 { Repairs: var repairs } =>
                     $"{SameDamage} Run this there, and take a full backup: {string.Join("; ", repairs)}",

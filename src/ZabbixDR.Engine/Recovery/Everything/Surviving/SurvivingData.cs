@@ -101,6 +101,18 @@ internal sealed record SurvivingData(string Data, ILookup<string, string> Found)
     public bool Continues(RecoveryPath path) => CanStart && path.Conflict is null
         && (Control!.Timeline, Control.SystemIdentifier) == (path.Timeline, path.Set.SystemIdentifier);
 
+    /// <summary>Throws if a recovery of this data would delete rows. After a crash, they are lost already.</summary>
+    /// <param name="node">The host.</param>
+    /// <param name="accepting">The command that accepts it.</param>
+    /// <exception cref="DrException"><c>SurvivingDataUnlogged</c>.</exception>
+    public void RequireLogged(INode node, AdvisedCommand accepting)
+    {
+        if (Control is { IsOfStoppedPrimary: true } && Found.Contains("unlogged"))
+        {
+            throw SurvivingDataUnlogged(node, accepting);
+        }
+    }
+
     /// <summary>The folder whose WAL may go beyond the archive; null if there is none.</summary>
     /// <param name="path">The recovery's path.</param>
     /// <param name="isOnlyServer">Whether the WAL cannot be a standby's, whose open segment may be short.</param>
@@ -162,6 +174,16 @@ internal sealed record SurvivingData(string Data, ILookup<string, string> Found)
         from need in HostNeed.Of(archived)
         where need.Kind == HostNeed.Mount && folders.Any(folder => UnixPath.IsIn(folder, need.Name))
         select SafeText.Of(need.Name);
+
+    /// <error>Data that has survived has rows in unlogged tables, which its recovery would delete.</error>
+    private DrException SurvivingDataUnlogged(INode node, AdvisedCommand accepting) => DrException.Refusal(
+        DrErrorKind.Precondition,
+        node.Name,
+        "Looking for data that has survived",
+        $"the rebuild would empty the unlogged tables in {Data}, and no backup has their rows. Their files are "
+            + NameList.Of(Found["unlogged"], most: 3),
+        "To keep the rows, copy the data directory with its WAL and tablespaces first: you can dump them from that "
+            + $"copy. To continue with empty tables: {accepting}.");
 
     /// <error>/etc/fstab has a file system for the data or the WAL, which is not mounted.</error>
     private static DrException DataVolumeNotMounted(INode node, string folder) => DrException.Refusal(

@@ -2,6 +2,7 @@
 # Tells what a host has of a lost server. $1 is the data directory, and $2 the target of its pg_wal on the old host, or
 # empty. It runs as PostgreSQL's owner after wal-volume.sh, and changes nothing. Output:
 #   whole, mount-point, spread          about the data directory; the last means tablespaces, or a mount in it
+#   unlogged FILE                       an unlogged table that has pages
 #   link TARGET                         its pg_wal is a link
 #   volume PATH, occupied BYTES         the folder that pg_wal is to be linked to, and the size of its WAL
 #   own-wal, volume-wal TIMELINE SYSID  the newest segment in the data directory, and in that folder
@@ -14,6 +15,11 @@ data=$1 target=$2
 [ -z "$(find "$data/pg_tblspc/" -type l -print -quit 2>/dev/null)" ] || echo spread
 [ -L "$data/pg_wal" ] || ! mountpoint -q -- "$data/pg_wal" || echo spread
 if [ -L "$data/pg_wal" ]; then target=$(readlink -- "$data/pg_wal") && echo "link $target"; fi
+
+# Only an unlogged relation has an init fork. That of a table is empty.
+find "$data/base/" "$data"/pg_tblspc/*/ -name '*_init' -empty 2>/dev/null | while IFS= read -r fork; do
+    [ ! -s "${fork%_init}" ] || echo "unlogged ${fork%_init}"
+done
 
 # A segment that was never written has only zeros, also in place of the system identifier (xlp_sysid).
 newest() {

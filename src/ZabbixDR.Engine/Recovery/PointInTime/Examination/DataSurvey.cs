@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
 
@@ -10,7 +11,9 @@ namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
 internal sealed record DataSurvey(
     IReadOnlyDictionary<string, SurveyedTable[]?> Tables, ZabbixSurvey Zabbix, IReadOnlyList<string> Unread)
 {
-    private static readonly string s_tables = EmbeddedText.Read("list-tables.sql");
+    private static readonly string s_tables =
+        EmbeddedText.Read("list-tables.sql").Replace(":unlogged", UnloggedTables.OfDatabase, StringComparison.Ordinal);
+
     private static readonly string s_zabbix = EmbeddedText.Read("survey-zabbix.sql");
 
     // These parts serve only the decision on the cutover.

@@ -1,6 +1,7 @@
 -- Lists the tables of a database as JSON, each with the table of which it is a partition or chunk, and its rows by the
 -- last ANALYZE and by the statistics of the running server. After a failover, those begin at zero. TimescaleDB's own
 -- tables are left out, and with them the compressed form of chunks. It reads only the catalog.
+-- DataSurvey inserts find-unlogged.sql.
 WITH RECURSIVE family (oid, root) AS (
     SELECT oid, oid FROM pg_class
     WHERE relkind IN ('r', 'p') AND relpersistence <> 't' AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = oid)
@@ -9,7 +10,7 @@ WITH RECURSIVE family (oid, root) AS (
 SELECT json_agg(json_build_object(
     'Name', format('%I.%I', space.nspname, own.relname),
     'Parent', CASE WHEN own.oid <> root THEN format('%I.%I', root_space.nspname, parent.relname) END,
-    'IsUnlogged', own.relpersistence = 'u',
+    'IsUnlogged', own.oid IN (SELECT oid FROM (:unlogged) found),
     -- A chunk inherits from a plain table, and is in a schema of the extension.
     'IsChunk', own.oid <> root AND NOT own.relispartition AND EXISTS (
         SELECT FROM pg_depend JOIN pg_extension extension ON extension.oid = refobjid AND extname = 'timescaledb'

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 
@@ -28,6 +29,8 @@ internal sealed record NextRecovery(DrException Failure, int? Timeline)
                 return new(failure, newer.Timeline);
             case MissedCommits:
                 return new(failure, RecoverToTarget.TimelineOf(plan)) { AcceptsLoss = true };
+            case UnloggedTables:
+                return new(failure, RecoverToTarget.TimelineOf(plan)) { AcceptsDamage = true };
             case not DamagedData:
                 return null;
         }
@@ -49,6 +52,7 @@ internal sealed record NextRecovery(DrException Failure, int? Timeline)
         var (loses, accepting) = (Failure.Cause, AcceptsDamage) switch
         {
             (MissedCommits missed, _) => (missed.Loses, "AcceptLoss"),
+            (UnloggedTables tables, _) => ($"the rows of the unlogged tables {tables.Listed}", "AcceptDamage"),
             (_, true) => ("what is in the damaged pages", "AcceptDamage"),
             _ => (null, null),
         };

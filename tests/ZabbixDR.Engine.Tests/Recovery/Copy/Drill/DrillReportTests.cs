@@ -123,6 +123,12 @@ public sealed class DrillReportTests
         CheckStatus.Fail,
         "the table public.history has no file")]
     [InlineData(
+        "@said data paused f",
+        """@said data unlogged ["public.history"]""",
+        "drill.zabbix",
+        CheckStatus.Fail,
+        "no backup has the rows of these unlogged tables of Zabbix: public.history")]
+    [InlineData(
         Content,
         "@said data content 7000000|405|18316|1800000000",
         "drill.zabbix",
