@@ -15,6 +15,7 @@ using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Everything;
 
@@ -226,6 +227,13 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
         }
 
         var restore = this with { Set = own.Set, Timeline = RecoverToTarget.TimelineOf(plan) };
+        if (failure.Cause is UnloggedTables)
+        {
+            var accepting = restore with { AcceptDamage = true };
+            var advice = new NextRecovery(failure, restore.Timeline).Advise(accepting.Command(), canServe: false);
+            return (failure, advice with { Request = accepting });
+        }
+
         var next = new NewAttempt(restore.Command(), null, UndoesFirst: false) { IsOnlyWay = true, Request = restore };
         return failure.Cause is DamagedData { Repairs: [_, ..] }
             ? (failure, next with { IsLastResort = true })

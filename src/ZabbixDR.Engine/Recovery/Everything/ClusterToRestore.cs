@@ -116,6 +116,11 @@ internal sealed record ClusterToRestore(
             : null;
         var (path, loss, isUsed) = await RebuildPath.FindAsync(deployment, search, own, cancellation)
             .ConfigureAwait(false);
+        if (isUsed && !request.AcceptDamage)
+        {
+            own!.RequireLogged(target.Node, (request with { AcceptDamage = true }).Command());
+        }
+
         var filesAt = layout.HasInstanceFiles && !isUsed ? FindDataFiles(archives, target) : null;
         var hasData = isUsed ? [] : await Task.WhenAll(servers.Select(server => found[server.Node.Name]
             .RequireRoomAsync(server, RoomToRecover.Of(path.Set), filesAt is not null, cancellation)))

@@ -23,7 +23,8 @@ internal sealed class ItemsSupported : Check<NodeFact<DrCheck[]>[]>
 
     public override StateParts Parts => StateParts.Zabbix;
 
-    public override string? NotApplicable(DrTopology topology) => new HistoryBackedUp().NotApplicable(topology);
+    public override string? NotApplicable(DrTopology topology) =>
+        new ZabbixServers().NotApplicable(topology) ?? Sections.OnlyObserves(topology);
 
     public override IEnumerable<DrCheck> Evaluate(
         DeploymentState state, NodeFact<DrCheck[]>[] facts, CheckThresholds limits) =>
