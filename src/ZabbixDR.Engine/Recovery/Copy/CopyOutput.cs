@@ -84,6 +84,10 @@ internal sealed class CopyOutput
     /// <summary>Why the script skipped a part; null if it did not.</summary>
     public string? SkipReason(string part) => _skips.GetValueOrDefault(part);
 
+    public static bool TellsOfFullDisk(string? text) => text is not null
+        && (text.Contains("No space left on device", StringComparison.Ordinal)
+            || text.Contains("Disk quota exceeded", StringComparison.Ordinal));
+
     /// <summary>Adds a line.</summary>
     public void Take(string line)
     {
@@ -99,7 +103,7 @@ internal sealed class CopyOutput
         else
         {
             Log = Log.Then(line);
-            DiskFull ??= line.Contains("No space left on device", StringComparison.Ordinal) ? line : null;
+            DiskFull ??= TellsOfFullDisk(line) ? line : null;
             Panic ??= line.Contains("] PANIC:  ", StringComparison.Ordinal) ? line : null;
             _tail.Enqueue(line);
             while (_tail.Count > LogTailLines)

@@ -101,7 +101,7 @@ internal sealed record TemporaryCopy(
             ? new LeftOutFiles([])
             : await LeftOutFiles.FindAsync(Deployment, Primary, path.Set, Reader.Tables, cancellation)
                 .ConfigureAwait(false);
-        var size = new CopySize(path.Set.DatabaseSize - leftOut.Bytes, CopySize.WalOf(Windows, path, stops[^1]));
+        var size = CopySize.Of(path.Set.DatabaseSize - leftOut.Bytes, Windows, path, stops[^1]);
         var place = await CopyPlace.FindAsync(Deployment, Request, path.Set, size.Needed, cancellation)
             .ConfigureAwait(false);
         return new CopyPlan(new CopyUnit(RunIdentity.NewId(Clock.Now), place), stops, isStandby, leftOut, size);

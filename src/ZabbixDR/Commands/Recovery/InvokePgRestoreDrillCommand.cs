@@ -18,15 +18,17 @@ namespace ZabbixDR.Commands.Recovery;
 /// commit, and Zabbix's tables must be readable. pg_amcheck checks the tables and indexes of all databases, and
 /// pg_checksums every page. At the end, everything is removed.</para>
 /// <para>It runs on the first node that can be reached and has enough disk space: first nodes with role scratch, then
-/// standbys, then the primary. The node needs the size of the database plus 10%, and 64 MiB for prefetched WAL. 5% of
-/// the file system must stay free. If no node fits, the command refuses (DrillPlaceMissing).</para>
+/// standbys, then the primary. The node needs the size of the database plus 10%, 64 MiB for prefetched WAL, and space
+/// for the WAL segments that it replays, up to about 4 GiB. 5% of the file system must stay free. If no node fits, the
+/// command refuses (DrillPlaceMissing).</para>
 /// <para>Production and real recoveries take precedence: the drill has a low priority and a lock of its own, restores
 /// with one process, and takes at most an eighth of the free memory for its cache. Extensions start no workers there,
 /// and subscriptions do not run.</para>
 /// <para>The drill is one transient systemd unit. It removes its files no matter how it ends: after a failure, Ctrl+C
 /// or the timeout. If the management host fails, the drill continues and cleans up at its end. If its node loses power,
 /// the next drill on that node cleans up. A drill that does not pass returns an object with the details, and an error
-/// (RestoreDrillFailed).</para>
+/// (RestoreDrillFailed). If a full disk, the timeout or a signal has ended it, its check has the status Error, and the
+/// drill is not recorded against the backup set.</para>
 /// <para>With -StartZabbix or -ZabbixProgram, it finally starts a Zabbix server on the copy, which must keep running
 /// and store a value. That server has no network, sees no file or socket of production, and runs no action. A newer
 /// one upgrades the copy's schema. The property Zabbix then has the duration, the WAL and the growth, or the patch that

@@ -9,7 +9,7 @@ public sealed class CopySizeTests
     [Theory]
     [InlineData(4 << 20, ArchivedCluster.Size)]
     [InlineData(1000, 32000)]
-    public async Task The_disk_space_includes_the_WAL_up_to_the_target_but_not_its_padding(long archived, long counted)
+    public async Task The_disk_space_includes_the_WAL_up_to_the_target_and_its_padding_once(long archived, long counted)
     {
         var windows = await new ArchivedCluster { ArchivedSize = archived }
             .Write(1, 1, 0, 10).Set("full", 1, 2, 1).Leads(1, 11).ReadAsync();
@@ -21,9 +21,9 @@ public sealed class CopySizeTests
             new(path, RecoveryTarget.Latest),
         ];
 
-        var wal = Array.ConvertAll(stops, stop => CopySize.WalOf(windows, path, stop));
+        var sizes = Array.ConvertAll(stops, stop => CopySize.Of(1000, windows, path, stop));
 
-        Assert.Equal([3 * counted, 5 * counted, 9 * counted], wal);
-        Assert.Equal(1100 + (6 * counted) + (64 << 20), new CopySize(1000, wal[0]).Needed);
+        Assert.Equal([3 * counted, 5 * counted, 9 * counted], sizes.Select(size => size.Wal));
+        Assert.Equal(1100 + (3 * counted) + (5 * ArchivedCluster.Size) + (64 << 20), sizes[0].Needed);
     }
 }

@@ -303,7 +303,7 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
     [Trait("Category", "Campaign")]
     public async Task Where_the_disk_space_is_too_small_it_is_refused_and_where_the_recovery_fills_it_it_ends()
     {
-        // Into the archive goes more than the second one has room for; into the first the set does not fit.
+        // The set does not fit at first. Then another program fills the disk while this WAL is replayed.
         await Lab.QueryAsync(
             _leader, "zabbix", "CREATE TABLE drill AS SELECT n, repeat('x', 500) FROM generate_series(1, 300000) n");
         await _pgBackRest.ArchiveWalAsync(_leader);
@@ -312,17 +312,17 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
         try
         {
             var refused = Drill().SingleError;
-            var set = (await _pgBackRest.SetsAsync(_leader))[^1].GetProperty("info").GetProperty("size").GetInt64();
-            const long Prefetched = 64 << 20;
-            var size = (set + Prefetched) * 12 / 10;
-            await Lab.ExecCheckedAsync(
-                _standby, "mount", "-o", string.Create(CultureInfo.InvariantCulture, $"remount,size={size}"), Small);
+            const string Fill =
+                $"until [ -e {Small}/*/data/postmaster.pid ]; do sleep 0.05; done; cat /dev/zero >{Small}/filler";
+            await Lab.ExecCheckedAsync(_standby, "mount", "-o", "remount,size=640m", Small);
+            await Lab.ExecCheckedAsync(_standby, "systemd-run", "--collect", "sh", "-c", Fill);
             var filled = Drill();
+            await Lab.ExecCheckedAsync(_standby, "rm", $"{Small}/filler");
 
             Assert.StartsWith("DrillPlaceMissing,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
             Assert.Contains($"{_standby}: {Small} has ", refused.Exception.Message, StringComparison.Ordinal);
             var drill = Assert.Single(filled.As<PgRestoreDrill>());
-            Assert.Equal([CheckStatus.Pass, CheckStatus.Fail], drill.Checks.Take(2).Select(check => check.Status));
+            Assert.Equal([CheckStatus.Pass, CheckStatus.Error], drill.Checks.Take(2).Select(check => check.Status));
             Assert.Matches("left free|No space left on device", drill.Checks[1].Finding);
             Assert.StartsWith(
                 "RestoreDrillFailed,", filled.SingleError.FullyQualifiedErrorId, StringComparison.Ordinal);

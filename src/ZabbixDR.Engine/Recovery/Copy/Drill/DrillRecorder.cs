@@ -14,6 +14,11 @@ internal sealed record DrillRecorder(
         IChangingNode node, PgRestoreDrill result, IProgress<OperationMessage>? messages,
         CancellationToken cancellation)
     {
+        if (RunDrill.IsUnfinished(result))
+        {
+            return;
+        }
+
         var set = Script.Path.Set;
         var (database, drill) = (set.SystemIdentifier, ProvenRestore.Of(result, set.SystemIdentifier));
 

@@ -40,7 +40,7 @@ internal sealed record DrillRecords(
         var mayHaveChecksums = skipsChecksums || checks.Any(check => check.Status == CheckStatus.Fail);
         return
         [
-            .. checks.Where(check => check.Status == CheckStatus.Skipped).Select(check => check.Id)
+            .. checks.Where(check => check.Status is CheckStatus.Skipped or CheckStatus.Error).Select(check => check.Id)
                 .Where(id => (id == "drill.amcheck" && version >= 14) || (id == "drill.checksums" && mayHaveChecksums)),
         ];
     }

@@ -19,6 +19,9 @@ namespace ZabbixDR.Engine.Recovery.Copy.Drill;
 /// </checks>
 internal sealed record DrillReport(DrillScript Script, CopyOutput Output, UnitReading End, string Database)
 {
+    public const string Unfinished = "The drill could not finish, which says nothing about the backup set. Give it "
+        + "more disk space (-Node, -Directory) or more time (-Timeout), and repeat it.";
+
     private const int LongestText = 2000;
     private const string NotReached = "the drill ended before this check";
 
@@ -69,6 +72,12 @@ internal sealed record DrillReport(DrillScript Script, CopyOutput Output, UnitRe
         }
     }
 
+    // The node has ended the drill, and not the backup set. PostgreSQL and pgBackRest then report errors of their own.
+    private CheckStatus IfIncomplete => End.State != UnitState.Exited || Output.ReserveReached is not null
+        || Output.DiskFull is not null || CopyOutput.TellsOfFullDisk(Output.RestoreError)
+            ? CheckStatus.Error
+            : CheckStatus.Fail;
+
     // Counted from the first WAL that the backup set needs.
     private long? Replayed =>
         Output.Log.RedoneTo is { } end && Script.Path.Set.LsnStart is { } start ? end - PgLsn.Parse(start) : null;
@@ -78,7 +87,7 @@ internal sealed record DrillReport(DrillScript Script, CopyOutput Output, UnitRe
         var set = Script.Path.Set;
         return Output.HasEnded(CopyOutput.Restore)
             ? Check(PgDrillSubject.Restore, CheckStatus.Pass, $"{set.Label}, {ByteSize.ToText(set.DatabaseSize)}")
-            : Check(PgDrillSubject.Restore, CheckStatus.Fail, WhyIncomplete(Output.RestoreError)) with
+            : Check(PgDrillSubject.Restore, IfIncomplete, WhyIncomplete(Output.RestoreError)) with
             {
                 ProgramError = Output.RestoreError,
             };
@@ -96,7 +105,9 @@ internal sealed record DrillReport(DrillScript Script, CopyOutput Output, UnitRe
         var isReached = isRecovered && log.HasReached(Script.Target);
         if (isReached && Script.LastCommit is { } check && Missed(check) is { } missed)
         {
-            return Check(PgDrillSubject.Target, CheckStatus.Fail, missed) with { Remediation = AfterBreak };
+            return Output.ExitCode(CopyOutput.Commit) is null
+                ? Check(PgDrillSubject.Target, IfIncomplete, missed)
+                : Check(PgDrillSubject.Target, CheckStatus.Fail, missed) with { Remediation = AfterBreak };
         }
 
         var error = isRecovered ? null : Output.DiskFull ?? log.Fatal ?? Output.LogTail;
@@ -117,7 +128,7 @@ internal sealed record DrillReport(DrillScript Script, CopyOutput Output, UnitRe
         }
 
         var status = isReached ? CheckStatus.Pass : CheckStatus.Fail;
-        return Check(PgDrillSubject.Target, status, finding) with { ProgramError = error };
+        return Check(PgDrillSubject.Target, isRecovered ? status : IfIncomplete, finding) with { ProgramError = error };
     }
 
     private string? Missed(LastCommitCheck check) => Output.ExitCode(CopyOutput.Commit) switch
@@ -171,9 +182,9 @@ internal sealed record DrillReport(DrillScript Script, CopyOutput Output, UnitRe
         return Check(subject, status, finding);
     }
 
-    // After a complete recovery, a missing check means that the drill was cut short. That is a failure.
+    // After a complete recovery, a missing check means that the drill was cut short. It has not passed.
     private (CheckStatus Status, string Finding) NotRun() => Output.HasEnded(CopyOutput.Recover)
-        ? (CheckStatus.Fail, WhyIncomplete(null))
+        ? (IfIncomplete, WhyIncomplete(null))
         : (CheckStatus.Skipped, NotReached);
 
     private string WhyIncomplete(string? error) => End.State switch

@@ -77,8 +77,12 @@ public sealed class RunDrill
         search = search with { IsForCopy = true };
         var path = await RecoveryJudge.RequireAsync(deployment, search, windows, isArchiving: false, cancellation)
             .ConfigureAwait(false);
-        var (place, zabbix) = await FindPlaceAsync(deployment, request, path.Set, cancellation).ConfigureAwait(false);
         var target = path.TargetFor(search.Target);
+
+        // Most of a week's WAL rewrites pages that exist. Counted as growth, it would refuse drills that fit.
+        var wal = CopySize.Of(path.Set.DatabaseSize, windows, path, new(path, target)).InWalFolder;
+        var (place, zabbix) = await FindPlaceAsync(deployment, request, path.Set, wal, cancellation)
+            .ConfigureAwait(false);
         var script = new DrillScript(RunIdentity.NewId(Clock.Now), place, path, target, request)
         {
             // The archive grows while the drill runs. Only what it had before the replay must be reached.
@@ -91,13 +95,15 @@ public sealed class RunDrill
     }
 
     private static async Task<(CopyPlace Place, ZabbixTrial? Zabbix)> FindPlaceAsync(
-        DeploymentSession deployment, DrillRequest request, PgBackRestBackup set, CancellationToken cancellation)
+        DeploymentSession deployment, DrillRequest request, PgBackRestBackup set, long wal,
+        CancellationToken cancellation)
     {
         var wanted = request.StartsZabbix || request.ZabbixProgram is not null
             ? await ZabbixTrial.ReadAsync(deployment, request.ZabbixProgram, cancellation).ConfigureAwait(false)
             : null;
         (ZabbixTrial? Trial, PlaceProblem? Problem) tried = default;
-        var place = await CopyPlace.FindAsync(deployment, request, set, RoomToRecover.Of(set), cancellation, TryAsync)
+        var needed = RoomToRecover.Of(set) + wal;
+        var place = await CopyPlace.FindAsync(deployment, request, set, needed, cancellation, TryAsync)
             .ConfigureAwait(false);
         return (place, tried.Trial);
 
@@ -176,7 +182,8 @@ public sealed class RunDrill
     /// <error>A check of the restore drill failed, or a temporary copy of the database could not be recovered.</error>
     public static DrException RestoreDrillFailed(PgRestoreDrill drill)
     {
-        var failed = drill.Checks.Where(check => check.Status == CheckStatus.Fail);
+        var failed = drill.Checks.Where(check => check.Status == CheckStatus.Fail)
+            .Concat(drill.Checks.Where(check => check.Status == CheckStatus.Error).Take(1));
         var findings = string.Join("; ", failed.Select(check => $"{check.Id}: {check.Finding}"));
         return DrException.Of(
             DrErrorKind.InvalidData,
@@ -186,10 +193,16 @@ public sealed class RunDrill
             RemedyFor(drill.Checks)).OfProgram(ProgramErrorOf(drill.Checks));
     }
 
+    /// <summary>Whether a drill was cut short before it had found a fault. It says nothing about its set.</summary>
+    public static bool IsUnfinished(PgRestoreDrill drill) =>
+        !drill.Passed && drill.Checks.All(check => check.Status != CheckStatus.Fail);
+
     /// <summary>The advice for the checks of a drill that did not pass.</summary>
     internal static string RemedyFor(IEnumerable<DrCheck> checks) =>
         checks.Where(check => check.Status == CheckStatus.Fail).ToList() switch
         {
+            [] => DrillReport.Unfinished,
+
             // pgBackRest has verified each file of the restore, so the damage is older than the backup.
             [{ Id: "drill.amcheck" }] =>
                 "The backup was restored, so the live database may have the same damage: run pg_amcheck on the "
@@ -261,6 +274,11 @@ public sealed class RunDrill
         if (OfBackup(drill).Passed)
         {
             return Task.FromResult(_zabbix!.ZabbixRehearsalFailed());
+        }
+
+        if (IsUnfinished(drill))
+        {
+            return Task.FromResult(RestoreDrillFailed(drill));
         }
 
         var failure = RestoreDrillFailed(drill).CausedBy(_cause);

@@ -18,7 +18,8 @@ check() {
 }
 # A server that cannot fetch a segment only says that it is missing.
 tell_if_full() {
-    if [ "$(df -k --output=avail -- "$scratch" | tail -n 1)" -lt 16384 ]; then
+    segment=$(as_user "$user" "$bin/pg_controldata" -D "$scratch/data" | sed -n 's/^Bytes per WAL segment: *//p')
+    if [ "$(df --block-size=1 --output=avail -- "$scratch" | tail -n 1)" -lt "${segment:-0}" ]; then
         echo "No space left on device: $scratch has no room for a WAL segment"
     fi
 }

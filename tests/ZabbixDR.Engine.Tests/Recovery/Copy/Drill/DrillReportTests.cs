@@ -89,16 +89,30 @@ public sealed class DrillReportTests
         Assert.Equal(
             [
                 (CheckStatus.Pass, "tables and indexes of all databases are valid"),
-                (CheckStatus.Fail, "the drill exceeded its time limit"),
+                (CheckStatus.Error, "the drill exceeded its time limit"),
             ],
             Report([.. Until("@end checksums")], UnitState.TimedOut)
                 .Checks().Skip(3).Select(check => (check.Status, check.Finding)));
         Assert.Equal(
-            [CheckStatus.Pass, CheckStatus.Pass, CheckStatus.Fail, CheckStatus.Fail, CheckStatus.Fail],
+            [CheckStatus.Pass, CheckStatus.Pass, CheckStatus.Error, CheckStatus.Error, CheckStatus.Error],
             Report([.. Until("@begin data")], UnitState.Stopped).Checks().Select(check => check.Status));
         Assert.Equal(
             "the drill exceeded its time limit",
             Report([.. Until("@end restore")], UnitState.TimedOut).Checks().First().Finding);
+    }
+
+    [Theory]
+    [InlineData("@end restore", "@full 1000", UnitState.Killed)]
+    [InlineData("@end restore", "P00  ERROR: [064]: unable to write: [28] No space left on device", UnitState.Exited)]
+    [InlineData("@end recover", "No space left on device: /a has no room for a WAL segment", UnitState.Exited)]
+    [InlineData("@end recover", "", UnitState.TimedOut)]
+    [InlineData("@end amcheck", "", UnitState.Stopped)]
+    public void A_drill_that_its_node_has_ended_does_not_blame_the_set(string until, string line, UnitState end)
+    {
+        var checks = Report([.. Until(until), line], end).Checks().ToList();
+
+        Assert.Contains(checks, check => check.Status == CheckStatus.Error);
+        Assert.Equal(DrillReport.Unfinished, RunDrill.RemedyFor(checks));
     }
 
     [Fact]
