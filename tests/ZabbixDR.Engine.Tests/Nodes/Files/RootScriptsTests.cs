@@ -21,6 +21,7 @@ public sealed partial class RootScriptsTests
         ["receive-files.sh"] = "run by the folder's owner",
         ["put-files.sh"] = "run by the folder's owner, or by root, which then only renames and links plain names",
         ["copy-timeline.sh"] = "run by the database's user",
+        ["segment-size.sh"] = "run by pgBackRest's user",
         ["standalone-server.sh"] = "run by the database's user",
         ["carry-history.sh"] = "run by the database's user",
         ["CarryHistory.cs"] = "run by the database's user",

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Locks;
 
@@ -74,6 +75,7 @@ internal static class SimulatedScripts
         AsOwner.UserFunction + GuardedNode.Holder,
         GuardedNode.Holder,
         StandaloneServer.Prelude,
+        $"{ConsoleLine.WithoutWarnings}\n",
     ];
 
     private static readonly ConcurrentDictionary<string, string> s_seen = new(StringComparer.Ordinal);
