@@ -48,9 +48,12 @@ internal sealed class FindRecoveryLoss(
         if (target.Kind == RecoveryTargetKind.Latest && fork is null)
         {
             var after = $"what was committed after {TargetTime.Text(own.Window.UpperEdge)}";
-            return new(own.Window.Hole is { } hole ? $"{after}: {windows.Read.DescribeGap(hole)}"
-                : primary is null ? $"{after} and not archived"
-                : "nothing: the primary archives all its WAL before it is stopped");
+            return new(own.Window.Hole switch
+            {
+                { } hole => $"{windows.LostAtGap(own.Window)}: {windows.Read.DescribeGap(hole)}",
+                null when primary is null => $"{after} and not archived",
+                null => "nothing: the primary archives all its WAL before it is stopped",
+            });
         }
 
         var lost = await FirstLostAsync(target, path, followed, own, fork).ConfigureAwait(false);

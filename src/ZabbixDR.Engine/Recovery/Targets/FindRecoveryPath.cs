@@ -125,7 +125,7 @@ internal static class FindRecoveryPath
     private static RecoveryLoss LossAfter(DateTimeOffset time) => new($"what was committed after {Text(time)}", time);
 
     private static string LossAt(PgRecoveryWindow gap, RecoveryWindows read) =>
-        $"what was committed after {Text(gap.UpperEdge)}: {read.Read.DescribeGap(gap.Hole!)}";
+        $"{read.LostAtGap(gap)}: {read.Read.DescribeGap(gap.Hole!)}";
 
     private static string Text(DateTimeOffset time) => TargetTime.Text(time);
 }

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.PgBackRest.Wal;
 
 namespace ZabbixDR.Engine.Recovery.Targets;
 
@@ -52,4 +53,17 @@ public sealed record RecoveryWindows(
     /// <summary>The backup sets of a window.</summary>
     internal IEnumerable<PgBackRestBackup> SetsOf(PgRecoveryWindow window) =>
         Backups.Where(backup => backup.Repository == window.Repository && window.Sets.Contains(backup.Label));
+
+    /// <summary>
+    /// What a recovery to the gap at the end of a window loses. If the last commit is not known, the upper edge is the
+    /// time of an upload, which after an outage of the storage is much later.
+    /// </summary>
+    internal string LostAtGap(PgRecoveryWindow window)
+    {
+        var (edge, kept) = (TargetTime.Text(window.UpperEdge), SetsOf(window).Max(RecoverySpan.SurelyStopped));
+        return window.UpperEdgeIs == PgWindowEdge.Exact || window.UpperEdge <= kept
+            ? $"what was committed after {edge}"
+            : $"what was committed after an unknown time between {TargetTime.Text(kept)}, when the last backup "
+                + $"ended, and {edge}, when the WAL before the gap was archived";
+    }
 }

@@ -210,6 +210,16 @@ public sealed class RecoveryPathTests
     }
 
     [Fact]
+    public async Task The_time_of_a_late_upload_is_not_given_as_the_start_of_the_loss_at_a_gap()
+    {
+        var verdict = await new ArchivedCluster { ArchivedAfter = TimeSpan.FromHours(3), IsReadable = false }
+            .Write(1, segment: 1, minute: 1, count: 12).Set("full", 1, 2, 2).Lose(1, 8).JudgeAsync(s_latest);
+
+        Assert.Matches("unknown time between 2026-03-14 12:02:01.* and 2026-03-14 15:07:00", verdict.Reason);
+        Assert.Contains("-StopAtWalGap", verdict.Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_state_before_a_WAL_gap_is_reached_on_request()
     {
         var verdict = await WithCopy().Lose(1, 8).JudgeAsync(s_latest, stopsAtGap: true);

@@ -34,16 +34,21 @@ internal sealed class PathAtGap(RecoveryWindows windows, RecoverySearch search, 
 
     public RecoveryVerdict EndsAtHole(PgRecoveryWindow window)
     {
+        const string Accept = "To recover to the state before the gap and lose the rest";
+        var age = window.UpperEdgeLsn is null ? "" : $" ({Ages.Text(Clock.Now - window.UpperEdge)} by now)";
         var sinceThen = windows.Read.Cluster.Primary is null || windows.Read.BreakAt(window.Hole) is not null
             ? ""
-            : $" ({Ages.Text(Clock.Now - window.UpperEdge)} by now). The primary still has all of it";
-        var accept = window.UpperEdgeLsn is { } last
-            ? $"To recover to the state before the gap and lose the rest, use -TargetLsn {last}. "
-            : "";
+            : $"{age}. The primary still has all of it";
+        var accept = window.UpperEdgeLsn switch
+        {
+            { } last => $"{Accept}, use -TargetLsn {last}. ",
+            null when search.IsForCopy => "To restore the last backup before the gap, replace the target with: "
+                + $"-Immediate -BackupSet {followed.SetsOf(window).Last().Label}. ",
+            null => $"{Accept}, run Restore-PgPointInTime -Latest with -StopAtWalGap. ",
+        };
         return windows.Refused(
             $"{windows.Read.DescribeGap(window.Hole!)} in repository {window.Repository}: "
-                + "the recovery would end at this WAL gap and lose what was committed after "
-                + $"{TargetTime.Text(window.UpperEdge)}{sinceThen}",
+                + $"the recovery would end at this WAL gap and lose {windows.LostAtGap(window)}{sinceThen}",
             search.GapRemedy ?? $"{BackUpFirst}{accept}Test-PgBackRestRepository shows details.",
             new OtherPath.UpToGap());
     }
