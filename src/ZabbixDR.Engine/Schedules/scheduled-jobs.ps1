@@ -15,7 +15,7 @@ try {
             Invoke-PgRestoreDrill
             Invoke-PgRestoreDrill -Latest -Skip Amcheck, Checksums -StartZabbix:([bool] (Get-DrTopology).Zabbix.StartInDrill)
 
-            # A failure of this job stands for the recent backups. The check recovery.kept-drill reports a kept one.
+            # The check recovery.kept-drill reports a kept backup that fails. One that cannot be drilled fails this job.
             try { Invoke-PgRestoreDrill -NextKeptSet }
             catch {
                 if ($_.FullyQualifiedErrorId -notlike 'RestoreDrillFailed*') { throw }

@@ -98,7 +98,10 @@ public sealed class InvokePgRestoreDrillCommand : TargetCopyCmdlet
     [Parameter, Form(TextForm.PlainPath)]
     public string? ZabbixProgram { get; set; }
 
-    /// <summary>Recovers the kept set that has waited longest, to its own end. Without any, it does nothing.</summary>
+    /// <summary>
+    /// Recovers the kept set that has waited longest, to its own end. Without any, it does nothing. If that set cannot
+    /// be drilled, it takes the next one, and then reports an error (KeptSetNotDrilled).
+    /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = "Kept")]
     public SwitchParameter NextKeptSet { get; set; }
 
@@ -111,12 +114,29 @@ public sealed class InvokePgRestoreDrillCommand : TargetCopyCmdlet
             StartsZabbix = StartZabbix,
             ZabbixProgram = ZabbixProgram,
         };
-        var drill = NextKeptSet
+        var kept = NextKeptSet
             ? await NextKeptDrill.PrepareAsync(Deployment, request, Messages(), cancellation)
-            : await RunDrill.PrepareAsync(Deployment, request, cancellation);
-        if (drill is null || AskToChange(drill.Question) is not { } permit)
+            : null;
+        var drill = kept is null ? await RunDrill.PrepareAsync(Deployment, request, cancellation) : kept.Drill;
+        var result = drill is null ? null : await RunAsync(drill, cancellation);
+
+        // The scheduled job ends at the first error, and tolerates a failure that readiness has a record of.
+        if (kept?.Unverified(result) is { } unverified)
         {
-            return;
+            WriteError(RecordOf(unverified));
+        }
+
+        if (result is { Passed: false })
+        {
+            WriteError(RecordOf(await drill!.ExplainAsync(result, cancellation)));
+        }
+    }
+
+    private async Task<PgRestoreDrill?> RunAsync(RunDrill drill, CancellationToken cancellation)
+    {
+        if (AskToChange(drill.Question) is not { } permit)
+        {
+            return null;
         }
 
         using var progress = Progress($"Restore drill on {drill.Node.Name}");
@@ -127,9 +147,6 @@ public sealed class InvokePgRestoreDrillCommand : TargetCopyCmdlet
             Say($"To query the copy, run on {result.Node}:\n{psql}", keepsLines: true);
         }
 
-        if (!result.Passed)
-        {
-            WriteError(RecordOf(await drill.ExplainAsync(result, cancellation)));
-        }
+        return result;
     }
 }

@@ -35,6 +35,16 @@ public sealed class KeptDrillsTests
     }
 
     [Fact]
+    public void A_set_that_was_passed_over_is_an_error_that_the_scheduled_job_does_not_tolerate()
+    {
+        var error = new NextKeptDrill(null, ["year in repository 1 (it lacks PostgreSQL 13)"]).Unverified(null);
+
+        Assert.Equal("KeptSetNotDrilled", error?.Id);
+        Assert.Contains("it lacks PostgreSQL 13", error!.Message, StringComparison.Ordinal);
+        Assert.Null(new NextKeptDrill(null, []).Unverified(null));
+    }
+
+    [Fact]
     public void The_check_does_not_pass_before_a_kept_set_was_drilled() =>
         Assert.Equal(CheckStatus.Skipped, Assert.Single(KeptSetsRestored.Evaluate(s_sets, On(), s_now)).Status);
 
