@@ -14,11 +14,11 @@ public sealed class RestoreProvenTests
     private static readonly ProvenRestore s_failed = Drill(1, s_database) with { FailedChecks = ["drill.amcheck"] };
 
     [Fact]
-    public void A_failed_drill_is_a_warning_until_a_later_one_passes_on_any_node()
+    public void A_failed_drill_fails_readiness_until_a_later_one_passes_on_any_node()
     {
         var failed = Evaluate(("a", Drill(2, s_database)), ("b", s_failed));
 
-        Assert.Equal((CheckStatus.Warn, "b"), (failed.Status, failed.Node));
+        Assert.Equal((CheckStatus.Fail, "b"), (failed.Status, failed.Node));
         Assert.Contains("failed in drill.amcheck", failed.Finding, StringComparison.Ordinal);
         Assert.Equal(CheckStatus.Pass, Evaluate(("a", Drill(0, s_database)), ("b", s_failed)).Status);
         Assert.Null(new DrillRecords([("b", s_failed)], []).PassedAt(s_database));

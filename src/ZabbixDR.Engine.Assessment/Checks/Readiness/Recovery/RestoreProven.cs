@@ -55,14 +55,15 @@ internal sealed class RestoreProven : Check<DrillRecords>
             var (subject, remedy) = last.FailedChecks is null
                 ? ("the last drill", Remedy)
                 : ("a failed drill", $"{Remedy} If it passes, delete /var/lib/zabbixdr/failed-drill-* on {node}.");
-            return Verdict.InFuture(node, subject, last.StartedAt - now, remedy) with { Status = CheckStatus.Warn };
+            var status = last.FailedChecks is null ? CheckStatus.Warn : CheckStatus.Fail;
+            return Verdict.InFuture(node, subject, last.StartedAt - now, remedy) with { Status = status };
         }
 
         var age = now - last.StartedAt;
         var actual = $"{Ages.Text(age)} ago: {last.Set} to {last.Target}, in {Ages.Text(last.Elapsed)}";
         if (last.FailedChecks is { } failed)
         {
-            return Verdict.Warn(
+            return Verdict.Fail(
                 node,
                 expected,
                 $"failed {actual}",
