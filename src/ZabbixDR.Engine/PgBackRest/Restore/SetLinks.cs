@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.PgBackRest.Output;
 
 namespace ZabbixDR.Engine.PgBackRest.Restore;
 
@@ -15,7 +16,7 @@ internal sealed record SetLinks(string? Wal, IReadOnlyList<string> Others)
         PgBackRestCommands commands, INode node, int repository, string set, CancellationToken cancellation)
     {
         var info = await node.RunAsync(commands.Info(repository, set), cancellation).ConfigureAwait(false);
-        var links = (JsonNode.Parse(info.Output)?[0]?["backup"]?.AsArray() ?? [])
+        var links = (JsonNode.Parse(SafeText.OfJson(ConsoleLine.AnswerOf(info)))?[0]?["backup"]?.AsArray() ?? [])
             .SelectMany(backup => backup?["link"]?.AsArray() ?? []).ToList();
         var wal = links.Find(link => $"{link?["name"]}" == "pg_wal")?["destination"]?.ToString();
         if (wal is null || links.Count == 1)

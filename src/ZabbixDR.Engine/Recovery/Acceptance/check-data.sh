@@ -10,7 +10,8 @@ ask() {
     if answer=$(printf '%s\n' "$sql" | eval "$psql -v VERBOSITY=verbose \"\$@\"" 2>"$errors"); then
         printf '%s\n' "$answer" | sed -n "1,20s/^./$part &/p"
     else
-        printf 'failed %s %s\n' "$part" "$(grep -vE '^(LOCATION|CONTEXT):' "$errors" | tail -n 4 | tr '\n' ' ')"
+        error=$(grep -vE '^(LOCATION|CONTEXT):' "$errors" | awk '!/^(WARNING|DETAIL|HINT):/ { begun = 1 } begun')
+        printf 'failed %s %s\n' "$part" "$(printf '%s\n' "$error" | tail -n 4 | tr '\n' ' ')"
         return 1
     fi
 }
