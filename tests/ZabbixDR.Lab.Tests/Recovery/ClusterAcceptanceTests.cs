@@ -7,6 +7,15 @@ public sealed class ClusterAcceptanceTests(LabFixture fixture) : RecoveryChain(f
     [Fact]
     [Trait("Category", "Campaign")]
     [Trait(TestMethod.MinutesTrait, "3")]
+    public async Task An_unlogged_table_fails_readiness_and_the_drill_and_a_recovery_needs_consent()
+    {
+        await AdoptAsync();
+        await AcceptUnloggedTableAsync();
+    }
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    [Trait(TestMethod.MinutesTrait, "3")]
     public async Task A_set_in_which_a_drill_finds_lost_rows_is_used_only_if_it_is_named()
     {
         await AdoptAsync();

@@ -148,6 +148,28 @@ public abstract partial class RecoveryChain
         Assert.Equal("", await SqlAsync("SELECT rolname FROM pg_roles WHERE rolcanlogin AND rolname ~ 'owner|check'"));
     }
 
+    /// <summary>All of it runs while psql warns at each login, and pgBackRest at each start.</summary>
+    protected async Task AcceptUnloggedTableAsync()
+    {
+        await SqlAsync("UPDATE pg_database SET datcollversion = '2.28' WHERE datname IN ('postgres', 'zabbix')");
+        await ShellOnPrimaryAsync(
+            @"find /etc/pgbackrest* -name pgbackrest.conf | xargs sed -i '/^\[global]/a later=y'");
+        await SqlAsync("ALTER TABLE history_uint SET UNLOGGED");
+        BackUp("Full");
+        var (kept, target) = (Rows.Count, DateTimeOffset.UtcNow);
+
+        var check = Run("Test-DrReadiness zabbix.history").As<DrCheck>().Single(one => one.Status == CheckStatus.Fail);
+        Refuse(QuickDrill, "RestoreDrillFailed", "history_uint SET LOGGED");
+        Refuse($"Restore-PgPointInTime '{target:O}'", "StepFailed", "unlogged", ".history_uint", "-AcceptDamage");
+        var run = Run($"Resume-DrRun {FailedRun()} -AcceptDamage").As<PgPointInTimeRestore>()[0];
+
+        await RequireServiceAsync(lostAfter: kept);
+        Assert.Contains(run.ToDo, task => task.Contains("history_uint SET LOGGED", StringComparison.Ordinal));
+        await SqlAsync(check.Remediation![check.Remediation!.IndexOf("ALTER", StringComparison.Ordinal)..]);
+        Run($"Invoke-PgBackRestBackup Full | {QuickDrill}");
+        Assert.Equal("", Findings("zabbix.history, recovery.drill, recovery.point-in-time"));
+    }
+
     protected string BackUp(string type) => Run($"Invoke-PgBackRestBackup {type}").As<PgBackRestBackup>()[0].Label;
 
     protected void KeepOnly(string set) => Run(
