@@ -10,7 +10,7 @@ internal sealed class SegmentSizes(PgBackRestCommands commands, INode node)
 {
     /// <summary>segment-size.sh, with what it calls.</summary>
     public static string Script { get; } =
-        $"unpack_program={ShellQuoting.Quote([NodeScript.Read("unpack-start.py")])}\n"
+        $"export unpack_program={ShellQuoting.Quote([NodeScript.Read("unpack-start.py")])}\n"
         + $"{ConsoleLine.WithoutWarnings}\n{NodeScript.Read("segment-size.sh")}";
 
     /// <summary>
