@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Backups.Archiving;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Topology;
 
@@ -84,6 +86,9 @@ internal sealed record LayoutAdvice
     /// <summary>The beginning of a sentence that gives a parameter a value, without a restart.</summary>
     public required Func<string, string, string> SetParameter { get; init; }
 
+    /// <summary>Sets archive_timeout alone. Enable-PgWalArchiving refuses while another tool archives.</summary>
+    public string SetTimeout => $"{SetParameter("archive_timeout", "60s")}.";
+
     /// <summary>Where PostgreSQL's parameters are set.</summary>
     public required string Settings { get; init; }
 
@@ -136,6 +141,10 @@ internal sealed record LayoutAdvice
     public string DropSlot(ReplicationSlot slot) =>
         $"If nobody needs slot {slot.Name}, {PermanentSlot}run SELECT pg_drop_replication_slot('{slot.Name}'). "
         + "The next checkpoint frees its WAL. max_slot_wal_keep_size limits every slot. Never delete files in pg_wal.";
+
+    /// <summary>What to add to advice that names Enable-PgWalArchiving; empty unless another tool archives.</summary>
+    public static string IfOtherArchiver(DeploymentState state) =>
+        OtherArchiver.Caveat(state.Topology, state.Servers.Select(one => one.Facts.Value?.Archiver.ArchiveCommand));
 
     public static LayoutAdvice Of(DrTopology topology) => topology.Layout().Choose(Cluster, SingleServer);
 

@@ -80,11 +80,9 @@ internal sealed class InitializationSteps(
 
     private static InitializationStep Archive(IWalArchiving archiving, bool switchover)
     {
-        var call = new CmdletCall("Enable-PgWalArchiving").With("Restart").With("Switchover", switchover);
-        string[] replaces = archiving.ReplacesOtherArchiver
-            ? ["This replaces the present archive_command. If it feeds another backup tool, that one gets no more WAL."]
-            : [];
-        return new("Turn WAL archiving on", call, [.. archiving.Actions, .. replaces]);
+        var call = new CmdletCall("Enable-PgWalArchiving").With("Restart").With("Switchover", switchover)
+            .With("OverwriteArchiveCommand", archiving.ReplacesOtherArchiver);
+        return new("Turn WAL archiving on", call, archiving.Actions);
     }
 
     private static InitializationStep Drill() => new(

@@ -18,12 +18,12 @@ public static class PlanInitialization
 
     /// <summary>Reads the topology file and the nodes. Changes nothing.</summary>
     /// <param name="connected">The session whose file and logins are used.</param>
-    /// <param name="repository">The repository that the user has named; null for that of the topology.</param>
-    /// <param name="switchover">Whether the primary is restarted after a switchover.</param>
+    /// <param name="request">The user's choices.</param>
     /// <param name="cancellation">Ends the planning.</param>
     public static async Task<InitializationPlan> RunAsync(
-        DeploymentSession connected, GivenRepository? repository, bool switchover, CancellationToken cancellation)
+        DeploymentSession connected, InitializationRequest request, CancellationToken cancellation)
     {
+        var (repository, switchover, replaces) = request;
         var location = RepositoryChoice.Make(connected.Topology.Path, repository);
         var deployment = connected.With(location.Topology);
         await using var closing = deployment.ConfigureAwait(false);
@@ -37,8 +37,12 @@ public static class PlanInitialization
         files ??= isSetUp ? [] : throw refusal!;
         await RepositoryChoice.RequireUnmovedAsync(deployment, files, cancellation).ConfigureAwait(false);
         isSetUp &= !files.Any(file => file.MovesRepository);
-        var request = new ArchivingRequest(Restart: true, switchover, null, s_limit) { IsPreview = !isSetUp };
-        var archiving = await WalArchiving.PrepareAsync(deployment, request, cancellation).ConfigureAwait(false);
+        var wanted = new ArchivingRequest(Restart: true, switchover, null, s_limit)
+        {
+            IsPreview = !isSetUp,
+            ReplacesOtherArchiver = replaces,
+        };
+        var archiving = await WalArchiving.PrepareAsync(deployment, wanted, cancellation).ConfigureAwait(false);
         (List<MountRepository> mounts, List<DrCheck>? checks) = ([], null);
         var (changes, empty) = (location, new List<RepositorySettings>());
         if (isSetUp)
@@ -85,10 +89,10 @@ public static class PlanInitialization
     /// <summary>Plans again after the repository was mounted. A refusal says that this step stays done.</summary>
     /// <inheritdoc cref="RunAsync" path="/param"/>
     public static async Task<InitializationPlan> AfterMountAsync(
-        DeploymentSession connected, GivenRepository? repository, bool switchover, CancellationToken cancellation)
+        DeploymentSession connected, InitializationRequest request, CancellationToken cancellation)
     {
         var (plan, refusal) = await DrException.TryAsync(
-            () => RunAsync(connected, repository, switchover, cancellation)).ConfigureAwait(false);
+            () => RunAsync(connected, request, cancellation)).ConfigureAwait(false);
         return plan ?? throw refusal!.After(new("The repository is now mounted, and the topology file names it."));
     }
 

@@ -48,9 +48,12 @@ public static class SetupFindings
             (_, true) => "Initialize-DrDeployment. If the repository should already have backups, mount it instead",
             _ => "Initialize-DrDeployment",
         };
+
+        // Without a stanza, WAL that is archived goes somewhere else.
+        var other = isNew && !isOff ? " To replace another tool's archive_command, add -OverwriteArchiveCommand." : "";
         return summary with
         {
-            SetupAdvice = lacksProgram ? $"Install pgBackRest. Then run {command}." : $"Run {command}.",
+            SetupAdvice = lacksProgram ? $"Install pgBackRest. Then run {command}." : $"Run {command}.{other}",
             SetupFindings = [.. findings.Where(IsResolved)],
         };
 

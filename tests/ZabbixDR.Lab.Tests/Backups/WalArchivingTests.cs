@@ -50,6 +50,22 @@ public sealed class WalArchivingTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_command_of_another_tool_is_replaced_only_with_the_switch()
+    {
+        await EditAsync("--apply", "postgresql:\n  parameters:\n    archive_command: test -f %p\n");
+        await OnBothAsync($"sed -i '/^    archive_command:/d' {File}; systemctl reload patroni");
+        var configured = await PatroniAsync("show-config");
+
+        var refusal = fixture.Session.Run("Enable-PgWalArchiving -Confirm:$false").SingleError;
+
+        Assert.StartsWith("OtherArchiverInUse,", refusal.FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.Contains("test -f %p", $"{refusal}", StringComparison.Ordinal);
+        Assert.Equal(configured, await PatroniAsync("show-config"));
+        var leader = Enable("-OverwriteArchiveCommand").Leader;
+        Assert.Contains("archive-push", await fixture.Lab.QueryAsync(leader, "postgres", "SHOW archive_command"));
+    }
+
+    [Fact]
     [Trait("Category", "Campaign")]
     public async Task Archiving_that_was_off_is_on_after_one_command_and_a_second_one_changes_nothing()
     {
@@ -57,8 +73,7 @@ public sealed class WalArchivingTests(LabFixture fixture) : IAsyncLifetime
         await EditAsync("--apply", "postgresql:\n  parameters:\n    archive_command: wal-g wal-push %p\n");
         var configured = await PatroniAsync("show-config");
         var earlier = fixture.Session.Shown.Count;
-        var notice = Assert.Single(fixture.Session.Run("Enable-PgWalArchiving -Restart -WhatIf 6>&1").Require().Output);
-        Assert.StartsWith("This replaces the current archive_command.", notice.ToString(), StringComparison.Ordinal);
+        fixture.Session.Run("Enable-PgWalArchiving -Restart -WhatIf").Require();
         var shown = string.Join('\n', fixture.Session.Shown.Skip(earlier));
         Assert.Contains("postgresql.parameters.archive_mode: (not set) → on", shown, StringComparison.Ordinal);
         Assert.Equal(configured, await PatroniAsync("show-config"));

@@ -15,13 +15,16 @@ public sealed class SingleServerDiscoveryTests(LabFixture fixture) : SingleServe
         Refuse("Initialize-DrDeployment", "RepositoryRequired");
         await ShellAsync("install -d -m 755 /mnt/backup/of-root");
         Refuse("Initialize-DrDeployment /mnt/backup/of-root", "RepositoryNotWritable");
+        await ArchiveWithAsync("test -f %p");
+        Refuse("Initialize-DrDeployment /mnt/backup/pgbackrest", "OtherArchiverInUse", "test -f %p");
         await ShellAsync("runuser -u postgres -- pgbackrest stop");
-        Refuse("Initialize-DrDeployment /mnt/backup/pgbackrest", "InitializationStopped", "PgBackRestStanza");
+        const string Replacing = "/mnt/backup/pgbackrest -OverwriteArchiveCommand";
+        Refuse($"Initialize-DrDeployment {Replacing}", "InitializationStopped", "PgBackRestStanza");
         await ShellAsync("runuser -u postgres -- pgbackrest start");
         var key = Path.Combine(Path.GetDirectoryName(TopologyFile)!, "secrets", "BACKUP_ENCRYPTION_KEY");
         var passphrase = await File.ReadAllTextAsync(key);
 
-        await ProtectAsync("/mnt/backup/pgbackrest -RepositorySite external");
+        await ProtectAsync($"{Replacing} -RepositorySite external");
 
         Assert.Equal(passphrase, await File.ReadAllTextAsync(key));
         Assert.Equal("Salted__", await ShellAsync("head -c 8 /mnt/backup/pgbackrest/backup/zabbix/backup.info"));
@@ -132,6 +135,12 @@ public sealed class SingleServerDiscoveryTests(LabFixture fixture) : SingleServe
     }
 
     private string From(LabHost host) => $"{Discovery.Replace(Lab.Plan.FirstServer.Address, host.Address)} -Force";
+
+    private async Task ArchiveWithAsync(string command)
+    {
+        await QueryAsync($"ALTER SYSTEM SET archive_command = '{command}'");
+        await QueryAsync("ALTER SYSTEM SET archive_mode = on");
+    }
 
     // Its port is the lower one, so it comes first in the list of instances.
     private Task<string> StartStandbyAsync() => ShellAsync(

@@ -127,7 +127,7 @@ internal sealed class ArchivingDiagnosis : ICheck
         return Override(look, advice, origins, "archive_command") ?? look.Fault(
             "command-differs",
             $"archive_command is {command}: it is not pgBackRest's archive-push to the stanza {settings.Stanza}",
-            advice.EnableArchiving);
+            advice.EnableArchiving + OtherArchiver.Caveat(context.Deployment.Topology, archiver.ArchiveCommand));
     }
 
     // ALTER SYSTEM writes to a file that PostgreSQL reads last. It overrides Patroni's settings.
@@ -215,7 +215,7 @@ internal sealed class ArchivingDiagnosis : ICheck
                 "no-timeout",
                 "archive_timeout is 0: a segment is archived only when it is full, so a quiet database can lose "
                     + "hours of changes",
-                "Run Enable-PgWalArchiving. It sets 60 s.");
+                LayoutAdvice.Of(context.Deployment.Topology).SetTimeout);
         }
 
         var limit = await ReadArchiver.PushQueueMaxAsync(context.Deployment.Topology, look.Node, cancellation)

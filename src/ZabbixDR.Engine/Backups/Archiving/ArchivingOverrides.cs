@@ -17,6 +17,8 @@ namespace ZabbixDR.Engine.Backups.Archiving;
 /// <param name="target">The settings for the stanza.</param>
 internal sealed class ArchivingOverrides(ArchivingTarget target)
 {
+    private const string Unneeded = "If no other backup tool depends on this,";
+
     private static readonly string[] s_settings =
         ["archive_mode", "archive_command", "archive_library", "archive_timeout", "wal_level", "restore_command"];
 
@@ -37,7 +39,8 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
             throw ArchivingOverridden(
                 node.Name,
                 $"{patroni.Path} has {string.Join(", ", local)}",
-                $"Remove these settings from the file, then run patronictl reload {topology.Patroni!.Scope}.");
+                $"{Unneeded} remove these settings from the file, "
+                    + $"then run patronictl reload {topology.Patroni!.Scope}.");
         }
 
         var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
@@ -52,7 +55,8 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
             throw ArchivingOverridden(
                 node.Name,
                 $"ALTER SYSTEM has set {string.Join(", ", set.Select(one => Show(one.Key, one.Value)))}",
-                $"Run in psql on this node: {string.Join(" ", set.Select(one => $"ALTER SYSTEM RESET {one.Key};"))}");
+                $"{Unneeded} run in psql on this node: "
+                    + string.Join(" ", set.Select(one => $"ALTER SYSTEM RESET {one.Key};")));
         }
 
         return (patroni, altered.ToDictionary(one => one.Key, one => ShownValue.Of(one.Key, one.Value)));
@@ -63,14 +67,15 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
     /// then. From 16 on, its archiver refuses to start with both, and the WAL would fill the disk (pgarch.c).
     /// </summary>
     /// <exception cref="DrException"><c>ArchivingOverridden</c>.</exception>
-    public static void RequireNoLibrary(PgArchiver archiver)
+    public static void RequireNoLibrary(string node, string? library)
     {
-        if (archiver.ArchiveLibrary is { } library)
+        if (!string.IsNullOrEmpty(library))
         {
             throw ArchivingOverridden(
-                archiver.Node,
+                node,
                 $"archive_library is {library}, so PostgreSQL would not run pgBackRest's archive_command",
-                "Remove archive_library: pg_settings.sourcefile shows where it is set.");
+                $"{Unneeded} remove archive_library, and reload PostgreSQL's configuration. "
+                    + "pg_file_settings shows where it is set.");
         }
     }
 

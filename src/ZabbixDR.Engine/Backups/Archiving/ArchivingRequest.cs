@@ -12,6 +12,9 @@ namespace ZabbixDR.Engine.Backups.Archiving;
 /// </param>
 public sealed record ArchivingRequest(bool Restart, bool Switchover, TimeSpan? ArchiveTimeout, TimeSpan TimeLimit)
 {
+    /// <summary>Whether an archive_command that may feed another archive may be replaced.</summary>
+    public bool ReplacesOtherArchiver { get; init; }
+
     /// <summary>Whether the changes are only described, before the stanza exists. They must not be run then.</summary>
     internal bool IsPreview { get; init; }
 }

@@ -50,8 +50,8 @@ internal sealed partial record ArchivingTarget(string Stanza, TimeSpan? Timeout)
             : plain;
     }
 
-    // A placeholder such as /bin/true is not told the name of the segment, so it archives nothing.
-    public bool IsOtherArchiver(string command) => command.Contains('%', StringComparison.Ordinal) && !IsPush(command);
+    // A script needs no %p: it can find the segments in pg_wal itself.
+    public bool IsOtherArchiver(string? command) => !Placeholder().IsMatch(command ?? "") && !IsPush(command);
 
     /// <summary>The settings that are missing or wrong, with their right values.</summary>
     public IEnumerable<(string Name, JsonNode Value)> Corrections(Func<string, string?> current)
@@ -91,6 +91,9 @@ internal sealed partial record ArchivingTarget(string Stanza, TimeSpan? Timeout)
     /// true, which Patroni compares wrongly.
     /// </summary>
     public static bool IsOn(string? mode) => mode is "on" or "always";
+
+    /// <summary>Whether an archive_mode is missing or off, in one of PostgreSQL's spellings.</summary>
+    public static bool IsOff(string? mode) => mode?.ToLowerInvariant() is null or "off" or "false" or "no" or "0";
 
     /// <summary>Whether an archive_timeout, in seconds, is correct.</summary>
     public bool IsTimeout(int? seconds) => Timeout is { } wanted ? seconds == (int)wanted.TotalSeconds : seconds > 0;
@@ -135,6 +138,9 @@ internal sealed partial record ArchivingTarget(string Stanza, TimeSpan? Timeout)
 
     [GeneratedRegex(@"(?<= [""']?)(/[^ ""']*/)?pg_wal/%f")]
     private static partial Regex FullPath();
+
+    [GeneratedRegex(@"\A\s*(((/usr)?/bin/)?(true|false)|:|cd [./]|exit( \d+)?)?\s*(#.*)?\z")]
+    private static partial Regex Placeholder();
 
     private static string? PlainPush(string? command) =>
         ArchiveCommand.ProgramIn(command) is { } own ? $"{own} archive-push \"%p\"" : command;

@@ -60,11 +60,18 @@ internal static class DynamicArchiving
             (postgresql[section] ??= new JsonObject())[name] = value;
     }
 
-    /// <summary>Whether an archive_command that may feed another archive would be replaced.</summary>
-    public static bool ReplacesOtherArchiver(JsonObject configuration, ArchivingTarget target) => RoleSections
-        .Prepend(RecoverySettings.Parameters)
-        .Select(section => Text(configuration, "postgresql", section, "archive_command") ?? "")
-        .Any(target.IsOtherArchiver);
+    /// <summary>The archive_commands of a cluster; none while archiving stays off on every server.</summary>
+    /// <param name="configuration">The dynamic configuration.</param>
+    /// <param name="servers">Their archivers. A command in effect may come from postgresql.base.conf.</param>
+    public static IEnumerable<string?> Commands(JsonObject configuration, IReadOnlyList<PgArchiver> servers)
+    {
+        IEnumerable<string?> Values(string name) => RoleSections.Prepend(RecoverySettings.Parameters)
+            .Select(section => Text(configuration, "postgresql", section, name));
+        return servers.All(one => one.ArchiveMode == PgArchiveMode.Off)
+            && Values("archive_mode").All(ArchivingTarget.IsOff)
+                ? []
+                : Values("archive_command").Concat(servers.Select(one => one.ArchiveCommand));
+    }
 
     private static void AddReplicaMethod(
         JsonObject postgresql, JsonObject configuration, ArchivingTarget target, IReadOnlyList<PatroniOnNode?> nodes)

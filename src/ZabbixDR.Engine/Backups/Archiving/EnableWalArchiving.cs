@@ -51,10 +51,12 @@ public sealed class EnableWalArchiving : IWalArchiving
     public IReadOnlyList<string> Warnings { get; private init; } = [];
 
     /// <inheritdoc/>
-    public bool ReplacesOtherArchiver { get; private init; }
+    public bool ReplacesOtherArchiver => Replaced.Count > 0;
 
     /// <inheritdoc/>
     public bool IsDone => _configuration.Changes.Count == 0 && !(_request.Restart && _pending.Count > 0);
+
+    private IReadOnlyList<string> Replaced { get; init; } = [];
 
     private IReadOnlyList<PgWalArchivingNode> Nodes { get; init; } = [];
 
@@ -64,7 +66,8 @@ public sealed class EnableWalArchiving : IWalArchiving
     /// <summary>Reads every node and determines the changes. Changes nothing.</summary>
     /// <exception cref="DrException">
     /// <c>ArchivingUnprepared</c>, with the reason of each node; <c>ArchivingOverridden</c>; <c>RepositoryUnready</c>;
-    /// <c>SectionMissing</c>, those of <see cref="FindPrimary"/> and of <see cref="PgBackRestClient.ReadAsync"/>.
+    /// <c>OtherArchiverInUse</c>; <c>SectionMissing</c>, those of <see cref="FindPrimary"/> and of
+    /// <see cref="PgBackRestClient.ReadAsync"/>.
     /// </exception>
     public static async Task<EnableWalArchiving> PrepareAsync(
         DeploymentSession deployment, ArchivingRequest request, CancellationToken cancellation)
@@ -73,10 +76,14 @@ public sealed class EnableWalArchiving : IWalArchiving
         var nodes = await ReadNodesAsync(deployment, new(target), cancellation).ConfigureAwait(false);
         var leader = (await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false)).Node;
         await WalArchiving.RequireReadyAsync(deployment, leader, request, cancellation).ConfigureAwait(false);
+        var archivers = await Task.WhenAll(deployment.Patroni.Nodes.Select(
+            node => deployment.Postgres.GetArchiverAsync(node, cancellation))).ConfigureAwait(false);
+        Array.ForEach(archivers, one => ArchivingOverrides.RequireNoLibrary(one.Node, one.ArchiveLibrary));
 
         // First, because it makes each Patroni read the DCS: see ConfigurePatroni.PrepareAsync.
         var pending = await PendingAsync(deployment, cancellation).ConfigureAwait(false);
         var current = await deployment.Patroni.GetConfigurationAsync(leader, cancellation).ConfigureAwait(false);
+        var replaced = OtherArchiver.RequireConsent(request, target, DynamicArchiving.Commands(current, archivers));
         var desired = DynamicArchiving.Of(current, target, [.. nodes.Select(one => one.Patroni)]);
         var after = PatroniPatch.Between(current, desired).Result;
         var warnings = CheckNodes(nodes, target, current, after);
@@ -85,7 +92,7 @@ public sealed class EnableWalArchiving : IWalArchiving
         return new EnableWalArchiving(deployment, request, target, leader, configuration, pending)
         {
             Warnings = warnings,
-            ReplacesOtherArchiver = DynamicArchiving.ReplacesOtherArchiver(current, target),
+            Replaced = replaced,
             Nodes = [.. nodes.Select(one => one.Node)],
             RestoreCommands = nodes.ToDictionary(
                 one => one.Node.Node, one => new RecoverySettings(after, one.Patroni).RestoreCommand!.Value),
@@ -105,6 +112,7 @@ public sealed class EnableWalArchiving : IWalArchiving
             return
             [
                 .. _configuration.Changes.Select(change => $"dynamic configuration: {change}"),
+                .. Replaced,
                 _request.Restart
                     ? $"restart PostgreSQL where a setting needs it: replicas first, {leader}{pending}"
                     : $"no restart: a setting that needs one stays pending (-Restart){pending}",

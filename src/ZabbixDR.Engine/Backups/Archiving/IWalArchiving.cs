@@ -11,7 +11,7 @@ public interface IWalArchiving
     /// <summary>Faults that do not prevent archiving, each with its remedy.</summary>
     IReadOnlyList<string> Warnings { get; }
 
-    /// <summary>Whether an archive_command that may feed another archive would be replaced.</summary>
+    /// <summary>Whether an archive_command that may feed another archive would be replaced, as requested.</summary>
     bool ReplacesOtherArchiver { get; }
 
     /// <summary>Whether there is nothing to change, and no requested restart is pending.</summary>

@@ -22,11 +22,13 @@ internal sealed class ServerArchiving(
 
     public IReadOnlyList<string> Warnings => [];
 
-    public bool ReplacesOtherArchiver => target.IsOtherArchiver(found.Configured["archive_command"]);
+    public bool ReplacesOtherArchiver => Replaced.Count > 0;
 
     // A file may have the right value while nobody has reloaded it.
     public bool IsDone =>
         _changes.Count == 0 && !Restarts && found.NotInEffect(target).All(ServerSettings.NeedsRestart);
+
+    private IReadOnlyList<string> Replaced { get; init; } = [];
 
     private bool NeedsRestart => found.NotInEffect(target).Exists(ServerSettings.NeedsRestart);
 
@@ -36,8 +38,8 @@ internal sealed class ServerArchiving(
 
     /// <summary>Reads the server and determines the changes. Changes nothing.</summary>
     /// <exception cref="DrException">
-    /// <c>ClusterRequired</c>, for a switchover; <c>ArchivingOverridden</c>; <c>RepositoryUnready</c>; those of
-    /// <see cref="FindPrimary"/> and of <see cref="ServerStartNeeded"/>.
+    /// <c>ClusterRequired</c>, for a switchover; <c>ArchivingOverridden</c>; <c>RepositoryUnready</c>;
+    /// <c>OtherArchiverInUse</c>; those of <see cref="FindPrimary"/> and of <see cref="ServerStartNeeded"/>.
     /// </exception>
     public static async Task<IWalArchiving> PrepareAsync(
         DeploymentSession deployment, ArchivingRequest request, CancellationToken cancellation)
@@ -51,7 +53,11 @@ internal sealed class ServerArchiving(
         var node = (await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false)).Node;
         await WalArchiving.RequireReadyAsync(deployment, node, request, cancellation).ConfigureAwait(false);
         var found = await ServerSettings.ReadAsync(deployment, node, cancellation).ConfigureAwait(false);
-        var archiving = new ServerArchiving(deployment, request, target, node, found);
+        ArchivingOverrides.RequireNoLibrary(node.Name, found.Library);
+        var archiving = new ServerArchiving(deployment, request, target, node, found)
+        {
+            Replaced = OtherArchiver.RequireConsent(request, target, found.Commands),
+        };
         if (archiving.Restarts)
         {
             await new ServerStartNeeded(node.Name).TryAsync(deployment, cancellation).ConfigureAwait(false);
@@ -64,6 +70,7 @@ internal sealed class ServerArchiving(
 
     public IEnumerable<string> Actions => ShownChanges.Select(change => $"ALTER SYSTEM: {change}").Concat(
     [
+        .. Replaced,
         "reload PostgreSQL's configuration",
         Restarts ? "restart PostgreSQL: Zabbix cannot write until it is back, and then reconnects" : null,
         NeedsRestart && !Restarts

@@ -23,7 +23,7 @@ internal sealed record ServerSettings(
             CASE source WHEN 'configuration file' THEN boot_val ELSE reset_val END)))
         FROM pg_settings own
         WHERE name IN ('archive_mode', 'archive_command', 'archive_timeout', 'wal_level', 'wal_log_hints',
-                       'data_checksums')
+                       'data_checksums', 'archive_library')
         """;
 
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
@@ -39,6 +39,16 @@ internal sealed record ServerSettings(
         var both = JsonSerializer.Deserialize<Dictionary<string, string>[]>(json)!;
         return new(both[0], both[1]);
     }
+
+    /// <summary>The archive_library in effect, or else that after a reload. It exists from PostgreSQL 15 on.</summary>
+    public string? Library => new[] { Active, Configured }.Select(one => one.GetValueOrDefault("archive_library"))
+        .FirstOrDefault(library => !string.IsNullOrEmpty(library));
+
+    /// <summary>The archive_command in effect and that of the next start; none while archiving stays off.</summary>
+    public IEnumerable<string> Commands =>
+        ArchivingTarget.IsOff(Active["archive_mode"]) && ArchivingTarget.IsOff(Configured["archive_mode"])
+            ? []
+            : [Active["archive_command"], Configured["archive_command"]];
 
     /// <summary>What ALTER SYSTEM must set, so that the server has the right settings after its next start.</summary>
     public List<PgSettingChange> Changes(ArchivingTarget target) => Wrong(Configured, target);

@@ -37,9 +37,6 @@ public static class WalArchiving
         {
             throw RepositoryUnready(failure);
         }
-
-        ArchivingOverrides.RequireNoLibrary(
-            await deployment.Postgres.GetArchiverAsync(primary, cancellation).ConfigureAwait(false));
     }
 
     /// <summary>Closes a segment, and waits until every repository has it.</summary>

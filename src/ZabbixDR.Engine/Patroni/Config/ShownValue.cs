@@ -12,11 +12,14 @@ internal static partial class ShownValue
     public static string Of(string key, string value)
     {
         var name = key[(key.LastIndexOf('.') + 1)..];
-        return IsSecret().IsMatch(name) ? Hidden : Assigned().Replace(value, $"$1{Hidden}");
+        return IsSecret().IsMatch(name) ? Hidden : InUrl().Replace(Assigned().Replace(value, $"$1{Hidden}"), Hidden);
     }
 
     [GeneratedRegex("pass|secret|token|key", RegexOptions.IgnoreCase)]
     private static partial Regex IsSecret();
+
+    [GeneratedRegex(@"(?<=://[^/\s:@]*:)\S+(?=@)")]
+    private static partial Regex InUrl();
 
     // PGBACKREST_REPO1_CIPHER_PASS=…, --repo1-s3-key-secret=…, password='…'
     [GeneratedRegex(

@@ -18,8 +18,9 @@ namespace ZabbixDR.Commands.Backups;
 /// With several repositories, archive_command skips one that hangs, so that the others still get their WAL.</para>
 /// <para>It reads every node first. It changes nothing if a node does not answer, or if a node of a cluster has
 /// settings that override these: in patroni.yml, or from ALTER SYSTEM (both ArchivingUnprepared). The error lists them,
-/// and says how to remove them. It also changes nothing if the stanza does not exist (RepositoryUnready), or if the
-/// primary has an archive_library (ArchivingOverridden).</para>
+/// and says how to remove them. It also changes nothing if the stanza does not exist (RepositoryUnready), if a
+/// server has an archive_library (ArchivingOverridden), or if another tool archives the WAL
+/// (OtherArchiverInUse).</para>
 /// <para>On a cluster, archiving that patroni.yml already sets up for this stanza is accepted. A warning names a
 /// bootstrap or replica method there that should be corrected, and a list of replica methods without pgbackrest. The
 /// command never edits that file.</para>
@@ -58,6 +59,13 @@ public sealed class EnablePgWalArchivingCommand : DeploymentCmdlet
     public SwitchParameter Switchover { get; set; }
 
     /// <summary>
+    /// Replaces an archive_command of another tool, whose archive then gets no more WAL. Without it, the command
+    /// refuses before it changes anything (OtherArchiverInUse).
+    /// </summary>
+    [Parameter]
+    public SwitchParameter OverwriteArchiveCommand { get; set; }
+
+    /// <summary>
     /// Maximum time before PostgreSQL archives a WAL segment that is not full, such as 60s; up to 49d. It limits how
     /// much an idle database can lose. Default: the current value, or 60 seconds if there is none.
     /// </summary>
@@ -79,7 +87,10 @@ public sealed class EnablePgWalArchivingCommand : DeploymentCmdlet
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        var request = new ArchivingRequest(Restart || Switchover, Switchover, ArchiveTimeout, Timeout);
+        var request = new ArchivingRequest(Restart || Switchover, Switchover, ArchiveTimeout, Timeout)
+        {
+            ReplacesOtherArchiver = OverwriteArchiveCommand,
+        };
         var archiving = await WalArchiving.PrepareAsync(Deployment, request, cancellation);
         archiving.Warnings.ToList().ForEach(WriteWarning);
         if (archiving.IsDone)
@@ -87,13 +98,6 @@ public sealed class EnablePgWalArchivingCommand : DeploymentCmdlet
             WriteVerbose($"WAL archiving of {archiving.Scope} is already set up.");
             Report(await archiving.ReportAsync(cancellation));
             return;
-        }
-
-        // A script may replace the command on purpose. A warning would end it if it stops at warnings.
-        if (archiving.ReplacesOtherArchiver)
-        {
-            Say("This replaces the current archive_command. If it feeds another backup tool or stanza, that one will "
-                + "no longer receive WAL.");
         }
 
         var title = $"Turn on WAL archiving in {archiving.Scope}";

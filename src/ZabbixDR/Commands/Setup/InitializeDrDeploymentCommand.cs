@@ -64,11 +64,19 @@ public sealed class InitializeDrDeploymentCommand : DeploymentCmdlet
     [Parameter]
     public SwitchParameter Switchover { get; set; }
 
+    /// <summary>
+    /// Replaces an archive_command of another tool, whose archive then gets no more WAL. Without it, the command
+    /// refuses before it changes anything (OtherArchiverInUse).
+    /// </summary>
+    [Parameter]
+    public SwitchParameter OverwriteArchiveCommand { get; set; }
+
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
         var given = RepositoryArgument.Read(Repository, RepositorySite);
-        var plan = await PlanInitialization.RunAsync(Deployment, given, Switchover, cancellation);
+        var request = new InitializationRequest(given, Switchover, OverwriteArchiveCommand);
+        var plan = await PlanInitialization.RunAsync(Deployment, request, cancellation);
         if (plan.IsEmpty)
         {
             Say("Everything is already set up.");
@@ -80,7 +88,7 @@ public sealed class InitializeDrDeploymentCommand : DeploymentCmdlet
                 plan.SaveLocation(permit);
                 await ReconnectAsync();
                 Run(mount, plan.Steps.Count + 1, cancellation);
-                plan = await PlanInitialization.AfterMountAsync(Deployment, given, Switchover, cancellation);
+                plan = await PlanInitialization.AfterMountAsync(Deployment, request, cancellation);
             }
 
             plan.Save(permit);

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Tests.Nodes;
-using ZabbixDR.Engine.Tests.Observation;
 
 namespace ZabbixDR.Engine.Tests.Backups.Archiving;
 
@@ -33,6 +32,8 @@ public sealed class DynamicArchivingTests
     [InlineData("parameters", "pgbackrest --stanza=other archive-push %p", true)]
     [InlineData("parameters_primary", "cp pg_wal/%f /archive", true)]
     [InlineData("parameters", "/usr/bin/pgbackrest --stanza=main archive-push %p", false)]
+    [InlineData("parameters", "/usr/local/bin/ship-wal", true)]
+    [InlineData("parameters", "/bin/true", false)]
     [InlineData("parameters", "cd .", false)]
     [InlineData("parameters", null, false)]
     public void Another_archiver_is_distinguished_from_a_placeholder(string section, string? command, bool isOther)
@@ -40,7 +41,9 @@ public sealed class DynamicArchivingTests
         var configuration = Complete();
         configuration["postgresql"]![section] = new JsonObject { ["archive_command"] = command };
 
-        Assert.Equal(isOther, DynamicArchiving.ReplacesOtherArchiver(configuration, s_target));
+        var commands = DynamicArchiving.Commands(configuration, [OtherArchiverTests.Archiver(PgArchiveMode.On, null)]);
+
+        Assert.Equal(isOther, commands.Any(s_target.IsOtherArchiver));
     }
 
     [Theory]
@@ -175,11 +178,9 @@ public sealed class DynamicArchivingTests
     [Fact]
     public void A_server_that_archives_with_a_library_gets_no_archive_command()
     {
-        var archiver = new SampleDeployment().Readings.Servers[0].Facts.Value!.Archiver;
-        ArchivingOverrides.RequireNoLibrary(archiver);
+        ArchivingOverrides.RequireNoLibrary("db", null);
 
-        var refusal = Assert.Throws<DrException>(
-            () => ArchivingOverrides.RequireNoLibrary(archiver with { ArchiveLibrary = "basic_archive" }));
+        var refusal = Assert.Throws<DrException>(() => ArchivingOverrides.RequireNoLibrary("db", "basic_archive"));
 
         Assert.Contains("archive_library is basic_archive", refusal.Message, StringComparison.Ordinal);
     }

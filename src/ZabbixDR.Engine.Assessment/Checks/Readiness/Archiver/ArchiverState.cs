@@ -31,7 +31,9 @@ internal sealed class ArchiverState : StateCheck
         }
 
         var (standbys, advice) = (state.Servers.Except(state.Writers).ToList(), LayoutAdvice.Of(state.Topology));
-        var faults = standbys.Select(one => one.Facts.Value is { } facts ? OfStandby(facts.Archiver, archiver) : null);
+        var caveat = LayoutAdvice.IfOtherArchiver(state);
+        var faults = standbys.Select(
+            one => one.Facts.Value is { } facts ? OfStandby(facts.Archiver, archiver, caveat) : null);
         return
         [
             WithPossibleLoss(Evaluate(archiver, limits.ArchiveAge, advice), archiver, limits.ArchiveAge, advice),
@@ -66,8 +68,7 @@ internal sealed class ArchiverState : StateCheck
         }
 
         var remedy = archiver.ArchiveTimeout is null
-            ? "Run Enable-PgWalArchiving: it sets archive_timeout. Without it, a segment is archived only "
-                + "when it is full."
+            ? $"{advice.SetTimeout} Without it, a segment is archived only when it is full."
             : Remedy;
         var result = archiver.LastArchivedTime is { } archived
             ? Verdict.OfAge(
@@ -120,9 +121,9 @@ internal sealed class ArchiverState : StateCheck
         };
     }
 
-    private static DrCheck? OfStandby(PgArchiver standby, PgArchiver primary)
+    private static DrCheck? OfStandby(PgArchiver standby, PgArchiver primary, string caveat)
     {
-        const string Align = "Run Enable-PgWalArchiving -Restart, and look for ALTER SYSTEM settings on this server.";
+        var align = $"Run Enable-PgWalArchiving -Restart, and look for ALTER SYSTEM settings on this server.{caveat}";
         if (primary.ArchiveMode == PgArchiveMode.Off)
         {
             return null;
@@ -131,13 +132,13 @@ internal sealed class ArchiverState : StateCheck
         if (standby.ArchiveMode == PgArchiveMode.Off)
         {
             const string Finding = "archive_mode is off on this standby: after a failover, no WAL is archived";
-            return Verdict.Fail(standby.Node, SameAsPrimary, "archive_mode off", Finding, Align);
+            return Verdict.Fail(standby.Node, SameAsPrimary, "archive_mode off", Finding, align);
         }
 
         const string Differs = "after a failover, this standby archives with a different command or library";
         return (standby.ArchiveCommand, standby.ArchiveLibrary) == (primary.ArchiveCommand, primary.ArchiveLibrary)
             ? null
-            : Verdict.Warn(standby.Node, SameAsPrimary, "different settings", Differs, Align);
+            : Verdict.Warn(standby.Node, SameAsPrimary, "different settings", Differs, align);
     }
 
     private static string When(DateTimeOffset? time) => time is { } known ? $"{known:u}" : "never";

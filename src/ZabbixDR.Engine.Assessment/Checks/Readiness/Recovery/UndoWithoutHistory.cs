@@ -28,7 +28,8 @@ internal sealed class UndoWithoutHistory : NodeCheck<IReadOnlyDictionary<string,
                 Warn("full_page_writes is off", LayoutAdvice.SingleServer.SetParameter(s_settings[0], "on")),
             (_, "off", "off") => Warn(
                 "the database has neither checksums nor wal_log_hints",
-                "Run Enable-PgWalArchiving -Restart, which turns wal_log_hints on and restarts PostgreSQL"),
+                "Run Enable-PgWalArchiving -Restart, which turns wal_log_hints on and restarts PostgreSQL. To keep an "
+                    + "archive_command of your own, set wal_log_hints and restart PostgreSQL yourself"),
             _ => Verdict.Pass(node.Name, Expected, actual),
         };
 

@@ -42,7 +42,7 @@ internal sealed class AsynchronousArchiving : NodeCheck<ArchivePush>
             "an archive_command with a time limit for each repository",
             facts.Command ?? "none",
             "while one repository hangs, the others get no WAL either",
-            "Run Enable-PgWalArchiving.");
+            $"Run Enable-PgWalArchiving.{facts.Caveat}");
     }
 
     protected override async Task<ArchivePush> ReadAsync(
@@ -57,7 +57,10 @@ internal sealed class AsynchronousArchiving : NodeCheck<ArchivePush>
         var version = await node.RunAsync(new ObservingCommand("pgbackrest", "version"), cancellation)
             .ConfigureAwait(false);
         var command = archiver.ArchiveCommand;
-        return new ArchivePush(setting == "y", command, target.IsWantedPush(command), version.Output.Trim());
+        return new ArchivePush(setting == "y", command, target.IsWantedPush(command), version.Output.Trim())
+        {
+            Caveat = OtherArchiver.Caveat(context.Deployment.Topology, command),
+        };
     }
 
     /// <summary>Evaluates the output of <c>pgbackrest version</c>.</summary>
@@ -77,4 +80,8 @@ internal sealed class AsynchronousArchiving : NodeCheck<ArchivePush>
     protected override IReadOnlyList<INode> Nodes(CheckContext context) => context.Servers;
 }
 
-internal sealed record ArchivePush(bool IsAsynchronous, string? Command, bool HasTimeLimit, string Version);
+internal sealed record ArchivePush(bool IsAsynchronous, string? Command, bool HasTimeLimit, string Version)
+{
+    /// <summary>The result of <see cref="OtherArchiver.Caveat"/>.</summary>
+    public string Caveat { get; init; } = "";
+}

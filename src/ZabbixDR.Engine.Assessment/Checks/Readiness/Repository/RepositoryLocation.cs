@@ -45,7 +45,7 @@ internal sealed class RepositoryLocation : StorageCheck
                 },
                 _ => Warn(
                     $"{lost} loses the WAL that is not archived yet, and that has no time limit: archive_timeout is 0",
-                    "Run Enable-PgWalArchiving: it sets archive_timeout."),
+                    LayoutAdvice.SingleServer.SetTimeout),
             },
         ];
 
