@@ -23,7 +23,7 @@ public sealed record DrConfigurationDifference
 
     /// <summary>
     /// The lines that differ, as in a unified diff, with secrets masked. Null if the content is the same, is not text,
-    /// or is secret as a whole, such as a private key.
+    /// or may have a secret in any line, as a script or a private key does.
     /// </summary>
     public string? Difference { get; init; }
 

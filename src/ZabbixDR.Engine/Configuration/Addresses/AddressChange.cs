@@ -47,17 +47,22 @@ internal sealed partial record AddressChange(IReadOnlyList<AddressMove> Moves, b
     /// <summary>Each line that changes, after "-", and what it becomes, after "+". Secrets are masked.</summary>
     public IEnumerable<string> Describe(string path, string text)
     {
-        var isHidden = SecretText.IsHidden(path, text);
+        var lines = text.Split('\n');
+        var isShown = SettingsText.IsShown(path, text);
+
+        // A line that continues a command is recognized only by the lines before it.
+        var continued = lines.Zip(SettingsText.Of(lines)).Where(one => one.Second.Trim() == SecretText.Mask)
+            .Select(one => one.First).ToHashSet();
         return
-            from line in Edit(text.Split('\n'))
+            from line in Edit(lines)
             where line.Before != line.After
             from one in new[] { (Sign: '-', Text: line.Before), (Sign: '+', Text: (string?)line.After) }
             where one.Text is not null
-            select SafeText.Of($"{one.Sign} {Show(one.Text.Trim())}");
+            select SafeText.Of($"{one.Sign} {Show(one.Text.Trim(), !isShown || continued.Contains(line.Before!))}");
 
-        string Show(string line)
+        string Show(string line, bool isHidden)
         {
-            var masked = isHidden ? SecretText.Mask : SecretText.Of([line])[0];
+            var masked = isHidden ? SecretText.Mask : SettingsText.Of([line])[0];
             var hidden = Words().Matches(line).Select(word => word.Value)
                 .Where(word => Moves.Any(move => move.IsOld(word) || move.New == word))
                 .Where(word => !masked.Contains(word, StringComparison.Ordinal));

@@ -23,6 +23,9 @@ public sealed class ConfigurationComparison
     /// <summary>Whether it covers the hosts' other files.</summary>
     public bool OfOthers { get; init; }
 
+    /// <summary>Whether scripts and commands are shown too, with only known secrets masked.</summary>
+    public bool ShowsAllLines { get; init; }
+
     /// <summary>Compares an archive with the files on the nodes, or with another archive.</summary>
     /// <param name="archive">The path of the archive.</param>
     /// <param name="other">The path of the other archive, which counts as the newer one; null for the nodes.</param>
@@ -51,7 +54,10 @@ public sealed class ConfigurationComparison
             IConfigurationSource now = after is null
                 ? Live(node, old)
                 : new ArchivedSource(_archives, other!, Find(after, other!, node));
-            var pair = new ConfigurationPair(new ArchivedSource(_archives, archive, old), now);
+            var pair = new ConfigurationPair(new ArchivedSource(_archives, archive, old), now)
+            {
+                ShowsAllLines = ShowsAllLines,
+            };
             var newer = after is null ? null : Find(after, other!, node).Others?.Entries ?? [];
             return CompareAllAsync(pair, (node, archive), old, newer, isRestore: false, stop);
         }
@@ -107,6 +113,7 @@ public sealed class ConfigurationComparison
             {
                 Before = content => TwinText.Of(content, other, own),
                 After = content => TwinText.Of(content, own, other),
+                ShowsAllLines = ShowsAllLines,
             };
             return pair.CompareAsync(Found(node) with { Twin = other.Name }, stop);
         }

@@ -13,6 +13,9 @@ internal sealed class ConfigurationPair(IConfigurationSource before, IConfigurat
     /// <summary>Removes from a content of the other state what does not count.</summary>
     public Func<byte[], byte[]> After { get; init; } = content => content;
 
+    /// <summary>Whether scripts and commands are shown too, with only known secrets masked.</summary>
+    public bool ShowsAllLines { get; init; }
+
     /// <summary>Lists the paths that differ, in ordinal order.</summary>
     /// <param name="found">The result without the path and its difference.</param>
     /// <param name="cancellation">Ends it.</param>
@@ -79,7 +82,7 @@ internal sealed class ConfigurationPair(IConfigurationSource before, IConfigurat
         (old, now) = (Before(old), After(now));
         return old.AsSpan().SequenceEqual(now)
             ? found with { What = [.. found.What.Where(what => what != EntryDifference.Content)] }
-            : found with { Difference = TextDifference.Of(found.Path, old, now) };
+            : found with { Difference = TextDifference.Of(found.Path, old, now, ShowsAllLines) };
     }
 
     private static string TypeOf(ManifestEntry entry) => entry.Type switch

@@ -4,7 +4,7 @@ namespace ZabbixDR.Engine.Configuration.Compare;
 
 /// <summary>
 /// Masks secrets in configuration files. It rather masks too much: everything after a word such as password, in every
-/// syntax.
+/// syntax. That is not enough for a file: see <see cref="SettingsText"/>.
 /// </summary>
 internal static partial class SecretText
 {
@@ -62,6 +62,7 @@ internal static partial class SecretText
         var end = address?.Index ?? value.Index;
         var text = secret.Success && !PlainPath().IsMatch(value.Value) ? line[..end] + Mask : line;
         text = InAddress().Replace(text, Mask);
+        text = BesideHost().Replace(text, Mask);
         text = AsOption().Replace(text, Mask);
         text = AfterUser().Replace(text, Mask);
         return Random().Replace(text, Mask);
@@ -101,6 +102,10 @@ internal static partial class SecretText
     // SCHEME://USER:PASSWORD@HOST
     [GeneratedRegex(@"(?<=://[^/\s:@]*:)\S+(?=@)", RegexOptions.CultureInvariant)]
     private static partial Regex InAddress();
+
+    // SCHEME://TOKEN@HOST/PATH?QUERY. In a list of URLs, the next scheme ends with a colon.
+    [GeneratedRegex(@"(?<=://)[^/\s:@]+(?=@)|(?<=://[^/?#\s""']*[^/?#\s""':][/?#])[^\s""']+")]
+    private static partial Regex BesideHost();
 
     // -u USER:PASSWORD, --user USER:PASSWORD, auth USER:PASSWORD, -p PASSWORD
     [GeneratedRegex(@"(?<=(^|\s)(-u|--user|auth)[\s=]*[^\s:]+:)\S+|(?<=\s-p\s*)\S+", RegexOptions.CultureInvariant)]

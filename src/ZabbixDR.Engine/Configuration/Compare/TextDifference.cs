@@ -26,12 +26,16 @@ internal static class TextDifference
     /// <param name="path">The path of both files.</param>
     /// <param name="before">The content on the first side.</param>
     /// <param name="after">The content on the second side.</param>
-    public static string? Of(string path, byte[] before, byte[] after)
+    /// <param name="showsAllLines">Whether to show scripts and commands too, with only known secrets masked.</param>
+    public static string? Of(string path, byte[] before, byte[] after, bool showsAllLines = false)
     {
         var (old, changed) = (Read(before), Read(after));
-        return old is null || changed is null || SecretText.IsHidden(path, old) || SecretText.IsHidden(path, changed)
-            ? null
-            : SafeText.Of(Show(old, changed));
+        return old is not null && changed is not null && IsShown(old) && IsShown(changed)
+            ? SafeText.Of(Show(old, changed, showsAllLines ? SecretText.Of : SettingsText.Of))
+            : null;
+
+        bool IsShown(string text) =>
+            showsAllLines ? !SecretText.IsHidden(path, text) : SettingsText.IsShown(path, text);
     }
 
     /// <summary>The text of a file; null if it is not text, or is too large.</summary>
@@ -42,7 +46,7 @@ internal static class TextDifference
         return isShown ? Encoding.UTF8.GetString(content) : null;
     }
 
-    private static string Show(string before, string after)
+    private static string Show(string before, string after, Func<IReadOnlyList<string>, IReadOnlyList<string>> mask)
     {
         if (before.EndsWith('\n') && after.EndsWith('\n'))
         {
@@ -56,7 +60,7 @@ internal static class TextDifference
             return "(only the line endings differ)";
         }
 
-        var (old, changed) = (SecretText.Of(found.PiecesOld), SecretText.Of(found.PiecesNew));
+        var (old, changed) = (mask(found.PiecesOld), mask(found.PiecesNew));
         var text = new StringBuilder();
         foreach (var hunk in Hunks(found.DiffBlocks))
         {

@@ -19,8 +19,9 @@ namespace ZabbixDR.Commands.Configuration;
 /// has it. Timestamps are ignored.</para>
 /// <para>It reads the paths that Backup-DrConfiguration stored, as root. Only the hashes are transferred, and the
 /// content of changed text files up to 256 KiB. Difference shows their lines as a unified diff.</para>
-/// <para>Secrets are masked: in Difference, ******** replaces everything after words such as password, key or token.
-/// For private keys and files that are named after a secret, no line is shown.</para>
+/// <para>Difference has the settings of Zabbix, PostgreSQL, Patroni, etcd, pgBackRest, PgBouncer, systemd and the
+/// kernel. ******** replaces their passwords, commands, UserParameters and comments, and the paths of URLs. Of any
+/// other file, such as a script or a crontab, it has no line without -ShowAllLines.</para>
 /// <para>With -Twin, each node of a cluster is compared with the node at the other site that has the same roles, which
 /// takes the place of the archive. Their own names and addresses are ignored. Expect differences in certificates and
 /// keys.</para>
@@ -99,6 +100,13 @@ public sealed class CompareDrConfigurationCommand : ArchiveCmdlet
     [Parameter(ParameterSetName = "Archive")]
     public SwitchParameter OtherFile { get; set; }
 
+    /// <summary>
+    /// Also shows scripts, commands and the files of other programs. Only the paths of URLs, and what follows a word
+    /// such as password, are then masked, so the output can contain secrets. Private keys are never shown.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter ShowAllLines { get; set; }
+
     /// <summary>On a cluster, compares each node with its peer at the other site, instead of an archive.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Twin")]
     public SwitchParameter Twin { get; set; }
@@ -127,6 +135,7 @@ public sealed class CompareDrConfigurationCommand : ArchiveCmdlet
         {
             OfServices = !OtherFile,
             OfOthers = OtherFile,
+            ShowsAllLines = ShowAllLines,
         };
         if (Twin)
         {

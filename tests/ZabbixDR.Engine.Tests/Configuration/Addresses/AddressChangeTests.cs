@@ -76,6 +76,7 @@ public sealed class AddressChangeTests
 
     [Theory]
     [InlineData("/root/.pgpass", "10.0.0.1:5432:*:postgres:hunter2")]
+    [InlineData("/etc/zabbix/zabbix_agentd.conf", "UserParameter=r,redis-cli -h 10.0.0.1 -a hunter2")]
     [InlineData("/etc/pgbouncer/pgbouncer.ini", "z = password=hunter2 host=10.0.0.1")]
     public void A_plan_shows_the_addresses_of_a_line_and_not_its_password(string path, string line)
     {

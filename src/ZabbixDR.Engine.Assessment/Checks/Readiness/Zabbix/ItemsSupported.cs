@@ -31,13 +31,17 @@ internal sealed class ItemsSupported : Check<NodeFact<DrCheck[]>[]>
         facts.SelectMany(one => one.Evaluate(results => results))
             .DefaultIfEmpty(Verdict.Skipped(null, $"no Zabbix host was rebuilt in the last {ItemBaseline.Days} days"));
 
+    // The parameters of a key are often a script's arguments, with a password among them.
+    private static string KeyOf(UnsupportedItem item) =>
+        item.Key.Split('[', 2) is [var name, _] ? $"{name}[{SecretText.Mask}]" : item.Key;
+
     /// <summary>The result for a rebuilt node. The items are null if the rebuild could not record them.</summary>
     public static DrCheck Of(string node, UnsupportedItem[]? items)
     {
         var end = $"It also ends {ItemBaseline.Days} days after the rebuild, or when you delete {ItemBaseline.Path} "
             + $"on {node}.";
         var named = items?.Select(
-            item => SafeText.Of($"{item.Host}: {item.Name}, key {item.Key} ({SecretText.Quote(item.Error)})"));
+            item => SafeText.Of($"{item.Host}: {item.Name}, key {KeyOf(item)} ({SecretText.Quote(item.Error)})"));
         return items switch
         {
             null => Verdict.Skipped(node, "it is not known which items were unsupported before the rebuild"),
