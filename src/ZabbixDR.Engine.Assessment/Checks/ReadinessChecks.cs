@@ -59,6 +59,7 @@ public static class ReadinessChecks
         (Layouts.SingleServer, new RepositoryLocation()),
         (Layouts.Both, new AsynchronousArchiving()),
         (Layouts.Both, new BucketProtection()),
+        (Layouts.Both, new RepositoryEncryption()),
         (Layouts.Cluster, new ClusterLayout()),
         (Layouts.Cluster, new ClusterPrimary()),
         (Layouts.Cluster, new ClusterSyncStandby()),

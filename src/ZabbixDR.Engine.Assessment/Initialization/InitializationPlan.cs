@@ -32,7 +32,8 @@ public sealed class InitializationPlan
         get
         {
             var (topology, folder) = (_changes.Topology, Path.GetDirectoryName(_changes.Topology.Path));
-            var key = topology.Configuration!.Key!;
+            var key = topology.Configuration!.Key;
+            var place = key is { Source: SecretSource.File } ? key.Name : $"{key}";
             var repositories = topology.PgBackRest!.Repositories.Select(one => one.Type switch
             {
                 RepositoryType.Nfs => $"{one.Server}:{one.Export}",
@@ -42,7 +43,7 @@ public sealed class InitializationPlan
             string?[] lines =
             [
                 "Keep a copy of these off site. Without them, you cannot rebuild:",
-                $"- the key of the configuration archives: {(key.Source == SecretSource.File ? key.Name : key)}",
+                key is null ? null : $"- the key of the configuration archives: {place}",
                 $"- the location of the repository, and its login: {string.Join(", ", repositories)}",
                 topology.Configuration.InRepository ? null : $"- {folder}, with the secrets and the archives",
                 "Next, run Export-DrRunbook for the recoveries on paper"

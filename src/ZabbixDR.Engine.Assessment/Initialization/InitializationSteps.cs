@@ -41,8 +41,9 @@ internal sealed class InitializationSteps(
         IReadOnlyList<InstallPgBackRestConfiguration> files, IWalArchiving archiving, bool switchover)
     {
         var (topology, isNew) = (changes.Topology, checks is null);
-        var isKeyNew = before.Configuration?.Key is null;
-        var needsCopies = isKeyNew || before.Configuration!.InRepository != topology.Configuration!.InRepository;
+        var isEncrypted = topology.Configuration!.Key is not null;
+        var isKeyNew = isEncrypted && before.Configuration?.Key is null;
+        var needsCopies = isKeyNew || before.Configuration?.InRepository != topology.Configuration.InRepository;
         var needsBackup = isNew || Fails(s_backup, CheckStatus.Warn);
         var needsSchedule = Fails(s_schedule);
         yield return (Configure(files), isNew);
@@ -62,7 +63,8 @@ internal sealed class InitializationSteps(
         var archive = new CmdletCall("Backup-DrConfiguration");
         string[] superseded = isKeyNew && !isNew ? ["Older archives without encryption are no longer restored."] : [];
         var isOutdated = changes.Lines.Count > 0 || !archiving.IsDone || Fails(s_archive);
-        yield return (new("Archive the configuration files, encrypted", archive, superseded), isOutdated);
+        var title = $"Archive the configuration files, {(isEncrypted ? "encrypted" : "not encrypted")}";
+        yield return (new(title, archive, superseded), isOutdated);
         yield return (Drill(), needsBackup || Fails(s_drill));
         yield return (Schedule(), needsSchedule);
         if (needsSchedule)

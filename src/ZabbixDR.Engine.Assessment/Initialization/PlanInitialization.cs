@@ -60,10 +60,6 @@ public static class PlanInitialization
 
         RepositoryChoice.RequireChosen(repository, empty);
         changes = TopologyDefaults.ForArchives(TopologyDefaults.ForEmpty(changes, empty));
-
-        // A new management host of a protected deployment has no archive either, but its topology has a key.
-        var isNew = !deployment.Configuration.HasAny() && (!isSetUp || location.Topology.Configuration?.Key is null);
-        changes = isNew ? TopologyDefaults.WithHostFiles(changes) : changes;
         var schedule = await ReadSchedules.OfAllAsync(deployment, cancellation).ConfigureAwait(false);
         if (schedule.Conflict is { } conflict)
         {

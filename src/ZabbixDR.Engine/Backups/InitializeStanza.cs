@@ -80,7 +80,7 @@ public sealed class InitializeStanza
     /// <exception cref="DrException">
     /// <c>SectionMissing</c>; those of <see cref="FindPrimary"/>, <see cref="RepositoryGuard"/> and
     /// <see cref="PgBackRestClient.StanzasAsync"/>; <c>DataDirectoryDiffers</c>, <c>StanzaOfOtherDatabase</c>,
-    /// <c>StanzaOfOtherVersion</c>.
+    /// <c>StanzaOfOtherVersion</c>, <c>RepositoryNotEncrypted</c>.
     /// </exception>
     public static async Task<InitializeStanza> PrepareAsync(
         DeploymentSession deployment, bool upgrade, bool force, TimeSpan timeLimit, CancellationToken cancellation)
@@ -107,6 +107,11 @@ public sealed class InitializeStanza
         {
             var host = RepositoryHost.Of(deployment, empty) ?? leader;
             await RepositoryGuard.DemandMountOfFstabAsync(host, empty, cancellation).ConfigureAwait(false);
+            if (empty.AllowUnencrypted is not true
+                && !await IsEncryptedAsync(deployment, host, empty, cancellation).ConfigureAwait(false))
+            {
+                throw RepositoryNotEncrypted(host, empty);
+            }
         }
 
         var work = new InitializeStanza(deployment, leader, place, configured, found, upgrade, timeLimit);
@@ -152,6 +157,14 @@ public sealed class InitializeStanza
         return [.. made.Select(stanza => stanza with { Change = ChangeOf(stanza), IsChecked = isChecked })];
     }
 
+    // The host's own file decides, which may be older than the topology.
+    private static async Task<bool> IsEncryptedAsync(
+        DeploymentSession deployment, INode host, RepositorySettings repository, CancellationToken cancellation)
+    {
+        var own = await PgBackRestOnNode.ReadAsync(deployment, host, cancellation).ConfigureAwait(false);
+        return own.Encrypts(deployment.PgBackRest.Stanza, repository.Number);
+    }
+
     private PgBackRestStanzaChange ChangeOf(PgBackRestStanza made) =>
         Found.FirstOrDefault(before => before.Repository == made.Repository) switch
         {
@@ -193,6 +206,19 @@ public sealed class InitializeStanza
     private bool IsInEveryRepository(IReadOnlyList<PgBackRestStanza> stanzas) =>
         _deployment.Topology.PgBackRest!.Repositories
             .All(repository => stanzas.Any(stanza => stanza.Repository == repository.Number));
+
+    /// <error>A new stanza would not be encrypted, and the topology does not allow that.</error>
+    private static DrException RepositoryNotEncrypted(INode host, RepositorySettings repository) => DrException.Refusal(
+        DrErrorKind.Precondition,
+        host.Name,
+        $"Creating the stanza in repository {repository.Number}",
+        "pgBackRest's configuration has no passphrase for it, and a stanza cannot be encrypted later",
+        repository.CipherPass is not null
+            ? "Run Install-PgBackRestConfiguration -Merge, and then this command again."
+            : "Put the output of openssl rand -hex 32 into a file with mode 0600, and give that repository "
+                + "cipherPass: file:PATH in the topology. Connect again, and run Install-PgBackRestConfiguration "
+                + "-Merge. To do without encryption, give it allowUnencrypted: true instead.")
+        .Advising(RepairCmdlets.InstallConfiguration);
 
     /// <error>pg1-path in pgBackRest's configuration is not the data directory of the server.</error>
     private static DrException DataDirectoryDiffers(

@@ -29,6 +29,9 @@ internal sealed record PgBackRestOnNode(string Path, ConfigurationText Text, PgB
         return new PgBackRestOnNode(path, ConfigurationText.Parse(text), file);
     }
 
+    public bool Encrypts(string stanza, int repository) =>
+        Text.InEffect(stanza, null, $"repo{repository}-cipher-type") is not (null or "none");
+
     /// <error>The node has no pgBackRest configuration file.</error>
     private static DrException ConfigurationMissing(INode node, IReadOnlyList<string> paths) => DrException.Of(
         DrErrorKind.NotFound,

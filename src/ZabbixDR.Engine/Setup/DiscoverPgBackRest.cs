@@ -27,6 +27,7 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
         }
 
         Propose("No server has a stanza of pgBackRest", "storage that all PostgreSQL nodes share");
+        found.IsRepositoryNew = true;
         return await OfAsync(withoutStanza ?? "", cancellation).ConfigureAwait(false);
     }
 
@@ -51,6 +52,9 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
         const string Usual = DraftDefaults.SingleServer;
         var stanza = all.Stanzas.Contains(Usual) ? $"{Usual}-{postgres.Port}" : Usual;
         Propose("pgBackRest has no stanza for this server", "storage on another machine");
+
+        // A stanza can do without a section, if archive_command has its options.
+        found.IsRepositoryNew = archived is null;
         return await OfAsync(text, cancellation, stanza).ConfigureAwait(false);
     }
 

@@ -50,6 +50,7 @@ public static class DiscoverTopology
             return new TopologyDraft(topology, found.Notes)
             {
                 Files = found.Files,
+                IsRepositoryNew = found.IsRepositoryNew,
                 Folders = [.. folders.Append(request.SecretDirectory).OfType<string>()],
             };
         }

@@ -22,6 +22,9 @@ internal sealed class DiscoveredDeployment(
     /// <summary>Certificates to write beside the file, by path.</summary>
     public Dictionary<string, string> Files { get; } = new(StringComparer.Ordinal);
 
+    /// <inheritdoc cref="TopologyDraft.IsRepositoryNew"/>
+    public bool IsRepositoryNew { get; set; }
+
     /// <summary>A value, unless it is the default, which the file leaves out.</summary>
     public static string? UnlessDefault(string? value, string usual) => value == usual ? null : value;
 

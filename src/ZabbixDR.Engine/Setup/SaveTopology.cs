@@ -54,6 +54,11 @@ public static class SaveTopology
             PrivateFolder.Create(folder);
         }
 
+        foreach (var key in draft.Keys.Where(key => !File.Exists(key)))
+        {
+            KeyFile.Create(key);
+        }
+
         foreach (var (path, text) in draft.Files.Where(file => !File.Exists(file.Key)))
         {
             WholeFile.Write(path, System.Text.Encoding.UTF8.GetBytes(text), replace: false);

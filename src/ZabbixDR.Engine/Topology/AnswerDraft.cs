@@ -23,7 +23,7 @@ public static class AnswerDraft
         notes["pgbackrest.repository"] = "For NFS, use type: nfs with server, export and mount."
             + " For a bucket, use type: s3 with endpoint, bucket, region, key and keySecret.";
         notes["pgbackrest.stanza"] =
-            "If the repository is encrypted, add cipherPass: env:NAME, file:PATH or vault:NAME.";
+            "Add cipherPass: env:NAME, file:PATH or vault:NAME, unless the repository has backups without one.";
         var sites = nodes.Select(node => node.Site).Distinct(StringComparer.Ordinal);
         var repository = new RepositorySettings
         {

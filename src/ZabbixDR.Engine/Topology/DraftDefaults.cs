@@ -15,6 +15,9 @@ internal static class DraftDefaults
     /// <summary>The environment variable for the repository's passphrase.</summary>
     public const string CipherPassVariable = "BACKUP_ENCRYPTION_KEY";
 
+    /// <summary>The name of the file with the key of the configuration archives.</summary>
+    public const string KeyName = "configuration.key";
+
     /// <summary>Adds the folders on this machine, which every file has.</summary>
     public static DrTopology Complete(DrTopology topology)
     {
@@ -47,6 +50,5 @@ internal static class DraftDefaults
     public static Dictionary<string, string> Notes() => new(StringComparer.Ordinal)
     {
         ["etcd.snapshots"] = "Create this folder before the first snapshot. Copy its content to both sites.",
-        ["configuration"] = "Archives contain private keys. They are encrypted if key is set.",
     };
 }

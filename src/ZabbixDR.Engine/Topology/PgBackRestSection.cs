@@ -38,6 +38,7 @@ internal sealed class PgBackRestSection(
             RetentionYearly = retention.Yearly,
             RetentionKeep = retention.Keep,
             CipherPass = secret(section, "cipherPass"),
+            AllowUnencrypted = section.Flag("allowUnencrypted"),
             Options = ReadOptions(section),
         };
         RetentionSection.RequireLimit(section, settings);
@@ -132,6 +133,7 @@ internal sealed class PgBackRestSection(
             RetentionYearly = retention.Yearly,
             RetentionKeep = retention.Keep,
             CipherPass = secret(section, "cipherPass"),
+            AllowUnencrypted = section.Flag("allowUnencrypted"),
         };
         if (settings.Block is true && !(settings.Bundle ?? !settings.Type.IsFileSystem()))
         {

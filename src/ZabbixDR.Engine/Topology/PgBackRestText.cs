@@ -19,6 +19,7 @@ internal static class PgBackRestText
             WriteRepositories(text, settings);
             RetentionOf(settings).Write(text);
             text.Secret("cipherPass", settings.CipherPass);
+            text.Flag("allowUnencrypted", settings.AllowUnencrypted);
             WriteOptions(text, settings.Options);
         });
     }
@@ -68,6 +69,7 @@ internal static class PgBackRestText
         text.Flag("block", repository.Block);
         RetentionOf(repository).Write(text);
         text.Secret("cipherPass", repository.CipherPass);
+        text.Flag("allowUnencrypted", repository.AllowUnencrypted);
     }
 
     private static RetentionSection RetentionOf(PgBackRestSettings one) => new(

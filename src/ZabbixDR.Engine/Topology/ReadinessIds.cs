@@ -30,8 +30,8 @@ internal static class ReadinessIds
 
         // What the next failure needs.
         "patroni.paused", "cluster.standby", "cluster.sync-standby", "zabbix.servers", "zabbix.database-path",
-        "patroni.login", "node.clock", "etcd.certificates", "etcd.snapshot-age", "configuration.age",
-        "configuration.current",
+        "patroni.login", "node.clock", "etcd.certificates", "etcd.snapshot-age", "configuration.protection",
+        "configuration.age", "configuration.current",
         "repository.copies",
         "configuration.postgres", "configuration.location", "configuration.key-location", "server.standbys",
 
@@ -46,8 +46,9 @@ internal static class ReadinessIds
 
         // Settings.
         "recovery.undo",
-        "repository.site", "repository.protection", "repository.archive-async", "backup.checksums",
-        "configuration.protection", "patroni.restart", "patroni.failsafe", "patroni.replica-method",
+        "repository.encryption", "repository.site", "repository.protection",
+        "repository.archive-async", "backup.checksums",
+        "patroni.restart", "patroni.failsafe", "patroni.replica-method",
         "cluster.apply-delay", "zabbix.load-balancer", "cluster.log-language", "zabbix.history",
         "cluster.restore-command", "cluster.rewind", "cluster.wal-sender-timeout", "etcd.snapshot-copies",
         "etcd.certificate", "etcd.authority", "etcd.versions", "etcd.upgrade", "etcd.bootstrap",

@@ -304,15 +304,17 @@ internal sealed class TopologyBuilder
         }
 
         var directory = Absolute(section.RequiredText("directory")) ?? "";
+        var key = Secret(section, "key");
         var settings = new ConfigurationSettings(directory, section.Integer("keepDays", 1, 36500))
         {
-            Key = Secret(section, "key"),
+            Key = key,
+            AllowUnencrypted = section.Flag("allowUnencrypted") is true,
             Copies = section.Texts("copies") ?? [],
             NodeDirectory = section.NodePath("nodeDirectory") ?? ConfigurationSettings.DefaultNodeDirectory,
             Include = section.Texts("include") ?? [],
             Exclude = section.Texts("exclude") ?? [],
             InRepository = section.Flag("inRepository") is true,
-            HostFiles = section.Flag("hostFiles") is true,
+            HostFiles = section.Flag("hostFiles") ?? key is not null,
         };
         if (settings is { HostFiles: true, Key: null })
         {

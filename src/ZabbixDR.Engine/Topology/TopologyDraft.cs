@@ -8,6 +8,12 @@ public sealed record TopologyDraft(DrTopology Topology, IReadOnlyDictionary<stri
     /// <summary>Folders on this machine to create with the file.</summary>
     public IReadOnlyList<string> Folders { get; init; } = [];
 
+    /// <summary>Files that get a random key. One that exists keeps its content.</summary>
+    public IReadOnlyList<string> Keys { get; init; } = [];
+
+    /// <summary>Whether pgBackRest is known not to be set up, so that its repository can still be encrypted.</summary>
+    public bool IsRepositoryNew { get; init; }
+
     /// <summary>Certificates that the file names, by path. A file that exists stays as it is.</summary>
     public IReadOnlyDictionary<string, string> Files { get; init; } = new Dictionary<string, string>();
 }

@@ -106,12 +106,6 @@ internal static class TopologyRules
         const string Section = "configuration";
         var settings = topology.Configuration;
         CheckCopies(topology, root, Section, "configuration.copies", settings?.Copies);
-        if (settings is { Key: null, Copies.Count: > 0 })
-        {
-            root.Warning(Section, "Every node in configuration.copies gets the private keys of all nodes in plain text."
-                + " Set configuration.key to encrypt them.");
-        }
-
         var places = topology.Nodes.Select(node => node.Name).Append(PlacedPath.ThisMachine)
             .Concat(Enum.GetNames<NodeRole>().Select(YamlSection.Dashed)).ToList();
         foreach (var text in (settings?.Include ?? []).Concat(settings?.Exclude ?? []))

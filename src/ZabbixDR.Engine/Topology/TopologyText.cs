@@ -238,6 +238,7 @@ public static class TopologyText
                 text.File("directory", configuration.Directory);
                 text.Value("keepDays", configuration.KeepDays);
                 text.Secret("key", configuration.Key);
+                text.Flag("allowUnencrypted", configuration.AllowUnencrypted ? true : null);
                 if (configuration.Copies.Count > 0)
                 {
                     text.List("copies", configuration.Copies);
@@ -247,7 +248,7 @@ public static class TopologyText
                 WriteList(text, "include", configuration.Include);
                 WriteList(text, "exclude", configuration.Exclude);
                 text.Flag("inRepository", configuration.InRepository ? true : null);
-                text.Flag("hostFiles", configuration.HostFiles ? true : null);
+                text.Flag("hostFiles", configuration.Key is null ? null : configuration.HostFiles);
             });
         }
     }

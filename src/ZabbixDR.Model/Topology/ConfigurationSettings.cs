@@ -15,6 +15,9 @@ public sealed record ConfigurationSettings(string Directory, int? KeepDays)
     /// </summary>
     public SecretReference? Key { get; init; }
 
+    /// <summary>Whether the user has chosen to do without <see cref="Key"/>.</summary>
+    public bool AllowUnencrypted { get; init; }
+
     /// <summary>The nodes to which Backup-DrConfiguration copies each archive.</summary>
     public IReadOnlyList<string> Copies { get => field.Listed(); init; } = [];
 
@@ -38,7 +41,7 @@ public sealed record ConfigurationSettings(string Directory, int? KeepDays)
 
     /// <summary>
     /// Whether an archive also has the files that the administrator has added to each host, or changed there. These
-    /// include secrets, so it needs <see cref="Key"/>.
+    /// include secrets, so it needs <see cref="Key"/>. With a key, it is on unless the file turns it off.
     /// </summary>
     public bool HostFiles { get; init; }
 }

@@ -36,6 +36,7 @@ public sealed record PgBackRestSettings
         RetentionYearly = one.RetentionKeep is false ? null : one.RetentionYearly ?? RetentionYearly,
         RetentionKeep = one.RetentionKeep ?? (RetentionKeep is true ? true : null),
         CipherPass = one.CipherPass ?? CipherPass,
+        AllowUnencrypted = one.AllowUnencrypted ?? AllowUnencrypted,
     };
 
     /// <summary>
@@ -73,4 +74,7 @@ public sealed record PgBackRestSettings
 
     /// <summary>Where the passphrase of the repository is stored; null if the repository is not encrypted.</summary>
     public SecretReference? CipherPass { get; init; }
+
+    /// <summary>True if the user has chosen to do without <see cref="CipherPass"/>.</summary>
+    public bool? AllowUnencrypted { get; init; }
 }

@@ -140,4 +140,8 @@ public sealed record RepositorySettings
 
     /// <summary>Where the passphrase is stored; null if the repository is not encrypted.</summary>
     public SecretReference? CipherPass { get; init; }
+
+    /// <summary>True if the user has chosen to do without <see cref="CipherPass"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? AllowUnencrypted { get; init; }
 }

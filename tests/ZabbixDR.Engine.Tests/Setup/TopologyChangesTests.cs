@@ -94,13 +94,25 @@ public sealed class TopologyChangesTests : IDisposable
     [Theory]
     [InlineData(null, true)]
     [InlineData("false", false)]
-    public void A_new_deployment_archives_the_hosts_files_unless_the_user_has_declined(string? chosen, bool expected)
+    public void A_topology_with_a_key_archives_the_hosts_files_unless_it_declines(string? chosen, bool expected)
     {
         var file = TopologyDefaults.ForArchives(Open(Proposed));
 
-        TopologyDefaults.WithHostFiles(chosen is null ? file : file.With("configuration.hostFiles", chosen)).Save();
+        (chosen is null ? file : file.With("configuration.hostFiles", chosen)).Save();
 
         Assert.Equal(expected, TopologyChanges.Of(Topology).Topology.Configuration!.HostFiles);
+    }
+
+    [Fact]
+    public void A_topology_that_declines_encryption_gets_no_key()
+    {
+        var file = Open($"{Proposed}  allowUnencrypted: true\n"
+            + "configuration: { directory: archives, allowUnencrypted: true }\n");
+
+        var changes = TopologyDefaults.ForArchives(
+            TopologyDefaults.ForEmpty(file, file.Topology.PgBackRest!.Repositories));
+
+        Assert.Equal(["pgbackrest.retention: { full: 4 }"], changes.Lines);
     }
 
     [Fact]

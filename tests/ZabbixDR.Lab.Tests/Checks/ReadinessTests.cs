@@ -465,7 +465,8 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     {
         var check = One(
             "configuration.age",
-            fixture.TopologyWith("configuration:\n  directory: zabbix-config\n  keepDays: 30", ""));
+            fixture.TopologyWith(
+                "configuration:\n  directory: zabbix-config\n  keepDays: 30\n  allowUnencrypted: true", ""));
 
         Assert.Equal(CheckStatus.Fail, check.Status);
         Assert.Contains("configuration", check.Finding, StringComparison.Ordinal);

@@ -104,7 +104,8 @@ public abstract partial class RecoveryChain(LabFixture fixture) : IAsyncLifetime
 
         void Supply(SecretReference? place, string secret)
         {
-            if (place is not null)
+            // Discovery creates the passphrase of a new repository itself.
+            if (place is not null && !File.Exists(place.Name))
             {
                 File.Copy(Path.Combine(Lab.OperatorFolder, secret), place.Name);
             }

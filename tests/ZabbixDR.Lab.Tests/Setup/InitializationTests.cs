@@ -81,6 +81,7 @@ public sealed class InitializationTests(LabFixture fixture) : RecoveryChain(fixt
 
         Discover();
         ChangeTopology(text => text.Replace("\npgbackrest:\n", "\npgbackrest:\n  retention: { full: 3 }\n"));
+        ChangeTopology(text => Regex.Replace(text, "\n  cipherPass:.*", ""));
         var plan = Preview($"Initialize-DrDeployment {storage}");
 
         var refusal = Refuse($"Initialize-DrDeployment {storage}", "RepositoryEncryptionDiffers");

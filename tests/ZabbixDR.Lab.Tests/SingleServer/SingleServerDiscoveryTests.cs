@@ -21,7 +21,7 @@ public sealed class SingleServerDiscoveryTests(LabFixture fixture) : SingleServe
         const string Replacing = "/mnt/backup/pgbackrest -OverwriteArchiveCommand";
         Refuse($"Initialize-DrDeployment {Replacing}", "InitializationStopped", "PgBackRestStanza");
         await ShellAsync("runuser -u postgres -- pgbackrest start");
-        var key = Path.Combine(Path.GetDirectoryName(TopologyFile)!, "secrets", "BACKUP_ENCRYPTION_KEY");
+        var key = Path.Combine(Path.GetDirectoryName(TopologyFile)!, "BACKUP_ENCRYPTION_KEY");
         var passphrase = await File.ReadAllTextAsync(key);
 
         await ProtectAsync($"{Replacing} -RepositorySite external");
@@ -64,9 +64,8 @@ public sealed class SingleServerDiscoveryTests(LabFixture fixture) : SingleServe
         await ShellAsync($"for file in $(find /etc -name pgbackrest.conf); do printf '{Other}' >$file; done");
         Run($"{Discovery} -Force");
         ChangeTopology(text => text);
-        var file = Path.Combine(Path.GetDirectoryName(TopologyFile)!, "secrets", "BACKUP_ENCRYPTION_KEY");
-        Refuse(Command, "RepositoryEncryptionDiffers", file);
-        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+        var file = Path.Combine(Path.GetDirectoryName(TopologyFile)!, "BACKUP_ENCRYPTION_KEY");
+        Refuse(Command, "InitializationStopped", "passphrase");
         await File.WriteAllTextAsync(file, passphrase);
         File.SetUnixFileMode(file, UnixFileMode.UserRead);
 

@@ -84,3 +84,4 @@ pgbackrest:
 configuration:
   directory: zabbix-config
   keepDays: 30
+  allowUnencrypted: true

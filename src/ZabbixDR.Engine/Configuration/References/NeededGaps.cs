@@ -60,7 +60,7 @@ internal sealed record NeededGaps(string Node, IReadOnlyList<string> Lacking, IR
             var remedy = topology.Configuration switch
             {
                 { HostFiles: true } => "Run Backup-DrConfiguration.",
-                { Key: null } => $"Set configuration.key and configuration.hostFiles: true, or {Include}",
+                { Key: null } => $"Set configuration.key, which turns hostFiles on, or {Include}",
                 _ => $"Set configuration.hostFiles: true, or {Include}",
             };
             var files = NameList.Of(Lacking, MostNamed);

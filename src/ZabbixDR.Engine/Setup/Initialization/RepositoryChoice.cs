@@ -50,7 +50,7 @@ internal static class RepositoryChoice
 
     /// <summary>Whether a repository is still as discovery proposes it.</summary>
     public static bool IsProposed(RepositorySettings repository) =>
-        repository is { Path: Proposed, Host: null, Mount: null, Site: null, CipherPass: null };
+        repository is { Path: Proposed, Host: null, Mount: null, Site: null };
 
     /// <summary>Refuses to begin in the proposed repository, unless the user has named it.</summary>
     public static void RequireChosen(GivenRepository? given, IReadOnlyList<RepositorySettings> empty)

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Topology;
@@ -9,9 +8,6 @@ namespace ZabbixDR.Engine.Setup.Initialization;
 /// <summary>Changes to a topology file that are not written yet, and the key files that they name.</summary>
 internal sealed record TopologyChanges
 {
-    private const UnixFileMode KeyMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-    private const int KeyBytes = 32;
-
     private string _original = "";
 
     private TopologyChanges(DrTopology topology, string text) => (Topology, Text) = (topology, text);
@@ -76,9 +72,7 @@ internal sealed record TopologyChanges
 
             foreach (var file in NewKeys)
             {
-                var key = Convert.ToHexString(RandomNumberGenerator.GetBytes(KeyBytes)).ToLowerInvariant();
-                PrivateFolder.Create(Path.GetDirectoryName(file)!);
-                WholeFile.Write(file, Encoding.ASCII.GetBytes($"{key}\n"), replace: false, KeyMode);
+                KeyFile.Create(file);
             }
 
             var real = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;

@@ -18,7 +18,9 @@ internal static class TopologyDefaults
                     : file.With($"{section}.retention", "{ full: 4 }");
             }
 
-            file = repository.CipherPass is null ? WithPassphrase(file, repository) : file;
+            file = repository is { CipherPass: null, AllowUnencrypted: not true }
+                ? WithPassphrase(file, repository)
+                : file;
         }
 
         return file;
@@ -38,17 +40,18 @@ internal static class TopologyDefaults
             file = file.With("configuration", "{ directory: zabbix-config, keepDays: 30 }");
         }
 
+        if (file.Topology.Configuration is { Key: null, AllowUnencrypted: true })
+        {
+            return file;
+        }
+
         if (file.Topology.Configuration!.Key is null)
         {
-            file = file.WithSecret("configuration.key", "configuration.key");
+            file = file.WithSecret("configuration.key", DraftDefaults.KeyName);
         }
 
         return file.Has("configuration.inRepository") ? file : file.With("configuration.inRepository", "true");
     }
-
-    /// <summary>Archives the hosts' own files too. Only a new deployment gets this unasked.</summary>
-    public static TopologyChanges WithHostFiles(TopologyChanges file) =>
-        file.Has("configuration.hostFiles") ? file : file.With("configuration.hostFiles", "true");
 
     private static string SectionOf(TopologyChanges file, RepositorySettings repository) =>
         file.Has("pgbackrest.repositories") ? $"pgbackrest.repositories.{repository.Number}" : "pgbackrest";

@@ -12,7 +12,8 @@ namespace ZabbixDR.Commands.Backups;
 /// recovered.</para>
 /// <para>It refuses if a repository is not mounted (RepositoryNotMounted), if pg1-path is not the data directory of the
 /// server (DataDirectoryDiffers), or if the stanza belongs to another database (StanzaOfOtherDatabase) or to another
-/// version of PostgreSQL (StanzaOfOtherVersion).</para>
+/// version of PostgreSQL (StanzaOfOtherVersion). It creates no stanza without a passphrase (RepositoryNotEncrypted),
+/// unless the topology has allowUnencrypted.</para>
 /// <para>At the end it reads the stanza back from every repository. Then pgbackrest check switches a WAL segment and
 /// waits until it arrives in each repository. A second run does only this. Use -SkipCheck if you turn archiving on
 /// later.</para>

@@ -14,10 +14,10 @@ namespace ZabbixDR.Commands.Setup;
 /// readiness summary, and lists what you must keep off site.</para>
 /// <para>It shows the whole plan, and asks once. If WAL archiving is off, the plan includes a restart of PostgreSQL.
 /// The keys are random, and are stored in the folder secrets beside the topology file.</para>
-/// <para>An empty repository is encrypted, and keeps 4 full backups unless the topology has a retention. A repository
-/// in use keeps its backups and its passphrase. Steps that are already done are skipped, so after a failure you can
-/// correct the cause and run the command again. It asks once more before it shortens the retention of kept
-/// backups.</para>
+/// <para>The archives and an empty repository are encrypted, unless the topology has allowUnencrypted. That repository
+/// keeps 4 full backups unless the topology has a retention. A repository in use keeps its backups and its passphrase.
+/// Steps that are already done are skipped, so after a failure you can correct the cause and run the command again. It
+/// asks once more before it shortens the retention of kept backups.</para>
 /// </remarks>
 /// <example>
 /// <code>Initialize-DrDeployment nas:/export/backup -RepositorySite external</code>

@@ -21,6 +21,9 @@ namespace ZabbixDR.Commands.Setup;
 /// <para>For a single server, name the host of PostgreSQL or that of Zabbix, or local on that host itself. Of several
 /// instances, it takes the one that Zabbix uses. If pgBackRest has no stanza for it, the file proposes one. It refuses
 /// a standby, and a server that repmgr, pg_auto_failover or Pacemaker manages.</para>
+/// <para>It creates a random key for the configuration archives, unless their folder already has some. With -FromNode,
+/// it also creates a passphrase for the repository if pgBackRest is not set up yet. Both are files in -SecretDirectory,
+/// or in the folder secrets beside the topology file. An existing one keeps its content. Keep a copy off site.</para>
 /// <para>The file contains no secret. Where one is needed, it names an environment variable, or a file in
 /// -SecretDirectory. Comments mark what could not be found out. An editor can check the file with the schema in the
 /// module's folder: zabbixdr.schema.json.</para>
@@ -142,10 +145,16 @@ public sealed class NewDrTopologyCommand : AccessCmdlet
     {
         var path = FileSystemPath(Path);
         SaveTopology.RequireFree(path, Force);
-        var draft = await DraftAsync(path, cancellation);
+        var draft = DraftKeys.AddTo(await DraftAsync(path, cancellation), FileSystemPath(SecretDirectory));
         if (Ask(() => ShouldProcess(path, "Write topology file")))
         {
+            var created = draft.Keys.Where(key => !File.Exists(key)).ToList();
             var read = SaveTopology.Run(draft, Force);
+            if (created.Count > 0)
+            {
+                SayLast($"Created {string.Join(" and ", created)}. Keep a copy off site: a rebuild needs it.");
+            }
+
             read.Diagnostics.ToList().ForEach(finding => WriteWarning(finding.ToString()));
             WriteObject(read.Require());
         }

@@ -7,6 +7,20 @@ namespace ZabbixDR.Engine.Tests.Checks.Readiness;
 
 public sealed class ConfigurationProtectionTests
 {
+    [Fact]
+    public void A_topology_without_a_key_fails_until_it_declines()
+    {
+        var (check, healthy) = (new ConfigurationProtection(), new SampleDeployment().Readings);
+        var topology = healthy.Topology with { Configuration = new("/archives", null) };
+        var declined = topology with { Configuration = topology.Configuration with { AllowUnencrypted = true } };
+
+        var row = Assert.Single(check.Evaluate(new(healthy with { Topology = topology }), null, new CheckThresholds()));
+
+        Assert.Equal(CheckStatus.Fail, row.Status);
+        Assert.Null(check.NotApplicable(topology));
+        Assert.NotNull(check.NotApplicable(declined));
+    }
+
     [Theory]
     [InlineData(0, CheckStatus.Pass)]
     [InlineData(1, CheckStatus.Warn)]

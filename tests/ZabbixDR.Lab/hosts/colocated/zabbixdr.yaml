@@ -55,3 +55,4 @@ pgbackrest:
 configuration:
   directory: zabbix-config
   keepDays: 30
+  allowUnencrypted: true

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Observation;
 
@@ -17,8 +18,12 @@ internal sealed class ConfigurationProtection : Check<ConfigurationProtection.Fa
     public override string Tries => "Opens the newest archive on the management host with the key from the topology, "
         + "and looks there for older archives that are not encrypted.";
 
-    public override string? NotApplicable(DrTopology topology) =>
-        topology.Configuration is null ? Sections.Missing("configuration") : null;
+    public override string? NotApplicable(DrTopology topology) => topology.Configuration switch
+    {
+        null => Sections.Missing("configuration"),
+        { Key: null, AllowUnencrypted: true } => "configuration.allowUnencrypted is set",
+        _ => null,
+    };
 
     public override StateParts Parts => StateParts.None;
 
@@ -26,7 +31,7 @@ internal sealed class ConfigurationProtection : Check<ConfigurationProtection.Fa
     {
         if (state.Topology.Configuration!.Key is null)
         {
-            return [Warn(LayoutAdvice.Of(state.Topology))];
+            return [WithoutKey(LayoutAdvice.Of(state.Topology))];
         }
 
         const string Remedy = $"Run Backup-DrConfiguration, and then {Remove}.";
@@ -65,13 +70,12 @@ internal sealed class ConfigurationProtection : Check<ConfigurationProtection.Fa
             $"Run {Remove}.");
     }
 
-    private static DrCheck Warn(LayoutAdvice advice) => Verdict.Warn(
+    private static DrCheck WithoutKey(LayoutAdvice advice) => Verdict.Fail(
         null,
         Expected,
         "not encrypted",
         "anyone who can read an archive gets the private keys of all nodes, and a change to an archive goes undetected",
-        $"Generate a key with openssl rand -hex 32, keep a copy {advice.KeyCopy}, and set configuration.key in the"
-        + " topology file.");
+        $"{ClearText.Remedy} Keep a copy of the key {advice.KeyCopy}.");
 
     /// <summary>The newest archive on the management host, and the number of unencrypted ones there.</summary>
     internal sealed record Facts(DrConfigurationBackup? Newest, int Unencrypted);

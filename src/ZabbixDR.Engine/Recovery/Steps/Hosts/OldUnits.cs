@@ -45,8 +45,7 @@ internal sealed record OldUnits(IReadOnlyList<string> Own, IReadOnlyList<string>
             where named.Exists(new PathPatterns([service.Settings!]).Include)
             from unit in enabled.Where(service.Is)
             select unit;
-        var services = companions.Union(ofNeeds.Where(_ => topology.Configuration is { HostFiles: true }))
-            .Union(written[true]).ToList();
+        var services = companions.Union(ofNeeds.Where(_ => old?.Others is not null)).Union(written[true]).ToList();
         return new OldUnits([.. written[false]], services, [.. enabled.Except(written[false]).Except(services)]);
     }
 

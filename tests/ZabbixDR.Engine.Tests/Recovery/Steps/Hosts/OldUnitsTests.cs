@@ -45,10 +45,12 @@ public sealed class OldUnitsTests
         {
             Facts = new NodeFacts("pg-a", "", ["certbot-renew.timer", "exim4.service", "postfix.service"], [], [], []),
             References = NodeReferences.None with { Paths = archived },
+            Others = hostFiles ? new([], []) : null,
         };
         var topology = new SimulatedDeployment(0).Session.Topology;
 
-        var units = OldUnits.Of(old, [], topology with { Configuration = new("/", null) { HostFiles = hostFiles } });
+        // The archive decides: it may be from before the topology had hostFiles.
+        var units = OldUnits.Of(old, [], topology with { Configuration = new("/", null) { HostFiles = true } });
 
         Assert.Equal(started, string.Join(' ', units.Services));
     }
