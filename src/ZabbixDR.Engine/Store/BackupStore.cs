@@ -97,7 +97,9 @@ public abstract class BackupStore<T>(NodeSet nodes, IReadOnlyList<string> copies
 
         async Task<string> SendAsync(INode node, CancellationToken stop)
         {
-            var changing = await nodes.ChangingAsync(node, permit, stop).ConfigureAwait(false);
+            var changing = RefusalOfCopy(node.Name) is { } refusal
+                ? throw refusal
+                : await nodes.ChangingAsync(node, permit, stop).ConfigureAwait(false);
             try
             {
                 using var content = File.OpenRead(file);
@@ -212,6 +214,8 @@ public abstract class BackupStore<T>(NodeSet nodes, IReadOnlyList<string> copies
 
     private protected IRepositoryPlace? Repository(string? name) =>
         Repositories.FirstOrDefault(place => place.Name == name);
+
+    private protected virtual DrException? RefusalOfCopy(string node) => null;
 
     private protected abstract Task<IReadOnlyList<T>> ListInAsync(
         IRepositoryPlace place, int valid, CancellationToken cancellation);

@@ -29,6 +29,9 @@ public sealed class ArchiveStore(ConfigurationArchives archives, string director
 
     private protected override IReadOnlyList<IRepositoryPlace> Repositories { get; } = archives.Repositories();
 
+    /// <inheritdoc cref="ClearText.RequireNoFirst"/>
+    public void RequireProtection() => ClearText.RequireNoFirst(archives, directory);
+
     /// <summary>Fetches a copy from a node, and returns its path on this machine. A restore needs it here.</summary>
     public Task<string> FetchAsync(
         string node, string path, IProgress<OperationProgress> progress, CancellationToken cancellation)
@@ -178,6 +181,9 @@ public sealed class ArchiveStore(ConfigurationArchives archives, string director
             KeptSetTimes = () => archives.KeptSetTimes(cancellation),
         };
     }
+
+    private protected override DrException? RefusalOfCopy(string node) =>
+        ClearText.RefusalOfCopy(archives.Topology, node);
 
     private protected override DrException WrongCopy(string node, string path, string expected, string found) =>
         ConfigurationCopyWrong(node, path);

@@ -18,10 +18,13 @@ namespace ZabbixDR.Commands.Configuration;
 /// users and groups.</para>
 /// <para>It follows references: it also includes the certificates, includes and scripts that units, cron jobs and
 /// configuration files refer to, and records the folders that they need.</para>
-/// <para>With configuration.hostFiles, it also includes the files that no package has installed, or that were changed:
-/// in /etc, /usr/local, /opt, the crontabs and the folders of Zabbix. Test-DrReadiness names what did not fit.</para>
+/// <para>With configuration.key, it also includes the files that no package has installed, or that were changed: in
+/// /etc, /usr/local, /opt, the crontabs and the folders of Zabbix. Test-DrReadiness names what did not fit.
+/// configuration.hostFiles: false turns that off.</para>
 /// <para>The archive contains private keys. Only its owner can read it. With configuration.key it is also encrypted and
-/// protected against tampering. The printed runbook says how to open it without this module.</para>
+/// protected against tampering. The printed runbook says how to open it without this module. Without a key, the
+/// command writes no first archive (ConfigurationKeyRequired), and gives no node a copy with the keys of the others
+/// (ConfigurationCopyNotEncrypted), unless the topology has configuration.allowUnencrypted.</para>
 /// <para>It copies the archive to the nodes in configuration.copies, where each copy is verified, and returns them in
 /// Copies. Then it removes archives that are older than configuration.keepDays in all locations, but never the newest
 /// complete one, nor the only one with the main file of a service. With -Directory it removes nothing.</para>
@@ -92,6 +95,7 @@ public sealed class BackupDrConfigurationCommand : StoreCmdlet
         var directory = archives.Directory(FileSystemPath(Directory));
         List<INode> accepted = [.. AcceptServiceRemoval.Select(name => Deployment.Nodes.Get(name))];
         var store = new ArchiveStore(archives, directory);
+        store.RequireProtection();
         var target = directory + store.DescribeKeeping(expires: Directory is null);
         if (Directory is null)
         {
