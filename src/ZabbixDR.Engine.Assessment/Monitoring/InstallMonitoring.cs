@@ -33,7 +33,10 @@ public sealed class InstallMonitoring
 
     /// <summary>What it would do there.</summary>
     public string Action =>
-        $"Import the template {Template}, and create or update the host '{Host}' (encryption: {_tls.Kind.Name})";
+        $"Import the template {Template}, and create or update the host '{Host}' (encryption: {_tls.Kind.Name}; "
+        + $"senders, unless you have set them: {Senders})";
+
+    private string Senders { get; init; } = "";
 
     private string Host => SendToZabbix.HostOf(_topology);
 
@@ -60,7 +63,10 @@ public sealed class InstallMonitoring
                 .ConfigureAwait(false);
             if (found.Works)
             {
-                return new InstallMonitoring(topology, used, tls, uri, Version.Parse(found.Version!));
+                return new InstallMonitoring(topology, used, tls, uri, Version.Parse(found.Version!))
+                {
+                    Senders = await AllowedSenders.FindAsync(deployment, cancellation).ConfigureAwait(false),
+                };
             }
 
             reasons.Add(found.Reason);
@@ -82,6 +88,7 @@ public sealed class InstallMonitoring
     {
         var query = Named("host", Host, "hostid");
         query["selectParentTemplates"] = new JsonArray("host");
+        query["selectMacros"] = "extend";
         var old = First(await call("host.get", query).ConfigureAwait(false));
         if (old is not null && old["parentTemplates"]?.AsArray().Any(one => $"{one?["host"]}" == Template) is not true)
         {
@@ -111,6 +118,11 @@ public sealed class InstallMonitoring
 
         var saved = await call(old is null ? "host.create" : "host.update", host).ConfigureAwait(false);
         var id = $"{First(saved?["hostids"])}";
+        if (AllowedSenders.Change(id, old?["macros"]?.AsArray(), Senders) is var (method, macro))
+        {
+            await call(method, macro).ConfigureAwait(false);
+        }
+
         return new DrMonitoring
         {
             Host = Host,

@@ -166,5 +166,6 @@ internal sealed class SendToZabbix
         $"Sending to the Zabbix host '{_host}'",
         $"the server still refused {refused} of {count} values after {Ages.Text(waited)}",
         "Run Install-DrMonitoring. The host must be enabled, be monitored by the server and not by a proxy, and accept "
-            + "the encryption in monitoring.zabbix of the topology. The server's log may name the reason.");
+            + $"the encryption in monitoring.zabbix of the topology. Its macro {AllowedSenders.Macro} must have the "
+            + "sender's address. The server's log may name the reason.");
 }

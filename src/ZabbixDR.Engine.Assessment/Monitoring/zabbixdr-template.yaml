@@ -19,7 +19,7 @@ zabbix_export:
           value: 3h
           description: 'The longest time without results. It suits a job that runs every hour.'
         - macro: '{$ZABBIXDR.SENDERS}'
-          value: '0.0.0.0/0,::/0'
+          value: '127.0.0.1,::1'
           description: 'The addresses that may send. Through SSH, the sender is the Zabbix server itself.'
       items:
         - uuid: 26b236459b1340658377f9112b2e1711

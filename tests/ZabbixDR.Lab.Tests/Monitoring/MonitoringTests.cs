@@ -47,6 +47,8 @@ public sealed class MonitoringTests(LabFixture fixture) : IAsyncLifetime
             .Single(one => $"{one.GetProperty("name")}" == "Disaster recovery");
         Assert.Equal(7, dashboard.GetProperty("pages")[0].GetProperty("widgets").GetArrayLength());
 
+        Assert.Equal("MetricsRefused", FailureOf(_host.Topology("zabbix: { via: direct }")));
+
         // A second installation keeps the problems, and now demands a key.
         await WriteSecretAsync("psk", new string('a', 64));
         var withKey = _host.Topology("zabbix: { pskIdentity: zabbixdr, psk: file:monitoring/psk, via: direct }");

@@ -15,6 +15,9 @@ namespace ZabbixDR.Commands.Monitoring;
 /// <para>monitoring.zabbix of the topology has the name of the host, its group and its encryption. Run the command
 /// again after you change the encryption, and after an upgrade of the module. It deletes nothing, and keeps the macros,
 /// tags and groups of the host. It does not touch a host that lacks the template (MonitoringHostTaken).</para>
+/// <para>The host accepts results only from the Zabbix servers themselves, or with via: direct from this machine. The
+/// command writes these addresses into the host's macro {$ZABBIXDR.SENDERS}, unless you have given it another value.
+/// Run it again after a change of via or of these addresses.</para>
 /// <para>The user or token must be allowed to write templates and hosts; only a Super admin can create the host group.
 /// The URL must be https, or http to the loopback address of the machine that runs the command: localhost, 127.0.0.0/8
 /// or ::1 (FrontendWithoutTls). No proxy is used, and no redirect is followed.</para>

@@ -61,8 +61,9 @@ internal sealed class MonitoredHost(LabFixture fixture)
         return installed;
     }
 
-    public Task SetMacroAsync(string macro, string value) =>
-        AskAsync("usermacro.create", new { hostid = Id, macro = $"{{$ZABBIXDR.{macro}}}", value });
+    /// <summary>Makes this the only macro of the host.</summary>
+    public Task SetMacroAsync(string macro, string value) => AskAsync(
+        "host.update", new { hostid = Id, macros = new[] { new { macro = $"{{$ZABBIXDR.{macro}}}", value } } });
 
     /// <summary>Does some work while the active server loads its cache often, and not only once a minute.</summary>
     public async Task<T> HastenAsync<T>(Func<T> work)
