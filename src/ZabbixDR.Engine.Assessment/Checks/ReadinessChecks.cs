@@ -120,6 +120,7 @@ public static class ReadinessChecks
         .. from job in Enum.GetValues<DrScheduledJob>()
            select (job == DrScheduledJob.EtcdSnapshot ? Layouts.Cluster : Layouts.Both, new ScheduledJobRuns(job)),
         (Layouts.Both, new CronJobsRetired()),
+        (Layouts.Both, new FailuresReported()),
     ];
 
     private static readonly IReadinessCheck[] s_all = [.. s_checks.Select(one => one.Check).DistinctBy(one => one.Id)];

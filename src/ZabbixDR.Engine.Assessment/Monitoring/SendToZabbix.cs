@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Monitoring;
@@ -11,7 +12,6 @@ namespace ZabbixDR.Engine.Monitoring;
 /// </summary>
 internal sealed class SendToZabbix
 {
-    private const int LongestName = 100;
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_databaseLimit = TimeSpan.FromSeconds(20);
     private readonly DeploymentSession _deployment;
@@ -33,8 +33,7 @@ internal sealed class SendToZabbix
 
     public static ZabbixReceiverSettings SettingsOf(DrTopology topology) => topology.Monitoring?.Zabbix ?? new();
 
-    public static string HostOf(DrTopology topology) =>
-        SettingsOf(topology).Host ?? $"ZabbixDR {string.Concat(SafeName.From(topology.Name).Take(LongestName))}";
+    public static string HostOf(DrTopology topology) => MonitoringSection.HostOf(topology);
 
     /// <summary>Whether a server answers, and has the host with the template.</summary>
     public async Task<bool> IsInstalledAsync(CancellationToken cancellation)

@@ -7,6 +7,11 @@ internal sealed class MonitoringSection(
     Func<YamlSection, string, SecretReference?> secret, Func<string?, string?> absolute)
 {
     private const int LongestHostName = 128;
+    private const int LongestName = 100;
+
+    /// <summary>The name of the host in Zabbix that receives the results.</summary>
+    public static string HostOf(DrTopology topology) => topology.Monitoring?.Zabbix?.Host
+        ?? $"ZabbixDR {string.Concat(SafeName.From(topology.Name).Take(LongestName))}";
 
     public MonitoringSettings? Read(YamlSection? section)
     {

@@ -42,7 +42,7 @@ internal static class ReadinessIds
         // What keeps it so.
         "schedule.full-backup", "schedule.diff-backup", "schedule.etcd-snapshot", "schedule.configuration",
         "schedule.restore-drill", "schedule.readiness", "schedule.cron", "recovery.drill", "runbook.current",
-        "configuration.omissions",
+        "monitoring.receiver", "configuration.omissions",
 
         // Settings.
         "recovery.undo",

@@ -40,7 +40,10 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
 
     // These need that profile too. The record of an earlier release lacks them, which must not stop a gate.
     private static readonly string[] s_optional =
-        ["zabbix.alerts", "zabbix.items", "backup.kept", "recovery.leftovers", "recovery.older-programs"];
+    [
+        "zabbix.alerts", "zabbix.items", "backup.kept", "recovery.leftovers", "recovery.older-programs",
+        "monitoring.receiver",
+    ];
 
     // The profile Observe does these itself, unless etcd refuses it.
     private static readonly string[] s_ofEtcd =
