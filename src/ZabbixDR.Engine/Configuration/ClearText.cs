@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Configuration.Archive;
+
 namespace ZabbixDR.Engine.Configuration;
 
 /// <summary>
@@ -14,11 +16,13 @@ internal static class ClearText
     public static bool IsUnintended(DrTopology topology) =>
         topology.Configuration is null or { Key: null, AllowUnencrypted: false };
 
-    /// <summary>Refuses the first archive. A deployment that has archives must not stop taking them.</summary>
+    /// <summary>Refuses the first such archive. A deployment that already has some must not stop taking them.</summary>
     /// <exception cref="DrException"><c>ConfigurationKeyRequired</c>.</exception>
     public static void RequireNoFirst(ConfigurationArchives archives, string directory)
     {
-        if (IsUnintended(archives.Topology) && !archives.HasAny() && archives.Files(directory).Count == 0)
+        var directories = new[] { directory, archives.Topology.Configuration?.Directory }.OfType<string>();
+        if (IsUnintended(archives.Topology)
+            && directories.SelectMany(archives.Files).All(file => ArchiveName.IsSealed(file.Name)))
         {
             throw ConfigurationKeyRequired();
         }
@@ -28,11 +32,11 @@ internal static class ClearText
     public static DrException? RefusalOfCopy(DrTopology topology, string node) =>
         IsUnintended(topology) && topology.Nodes.Count > 1 ? ConfigurationCopyNotEncrypted(node) : null;
 
-    /// <error>The first archive of a deployment would not be encrypted, and the topology does not allow that.</error>
+    /// <error>A deployment would get its first archive without encryption, and has not allowed that.</error>
     private static DrException ConfigurationKeyRequired() => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
-        "Writing the first configuration archive",
+        "Writing a configuration archive",
         "the topology has no configuration.key, so it would have all passwords and private keys in clear text",
         Remedy);
 

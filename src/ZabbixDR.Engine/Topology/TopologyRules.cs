@@ -106,6 +106,12 @@ internal static class TopologyRules
         const string Section = "configuration";
         var settings = topology.Configuration;
         CheckCopies(topology, root, Section, "configuration.copies", settings?.Copies);
+        if (settings is { Key: null, AllowUnencrypted: false, Copies.Count: > 0 } && topology.Nodes.Count > 1)
+        {
+            root.Warning(Section, "The nodes in configuration.copies get no copies, because those would have the "
+                + "private keys of all nodes in plain text. Set configuration.key to encrypt them.");
+        }
+
         var places = topology.Nodes.Select(node => node.Name).Append(PlacedPath.ThisMachine)
             .Concat(Enum.GetNames<NodeRole>().Select(YamlSection.Dashed)).ToList();
         foreach (var text in (settings?.Include ?? []).Concat(settings?.Exclude ?? []))

@@ -12,8 +12,9 @@ public sealed class ClearTextTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _local.DisposeAsync();
 
     [Fact]
-    public async Task Without_a_key_only_the_first_archive_is_refused()
+    public async Task Without_a_key_only_the_first_unencrypted_archive_is_refused()
     {
+        await _local.BackUpAsync();
         Assert.Equal("ConfigurationKeyRequired", Assert.Throws<DrException>(Store(false).RequireProtection).Id);
         Store(isAllowed: true).RequireProtection();
 

@@ -176,6 +176,7 @@ public sealed class TopologyReaderTests
             {
                 Key = new SecretReference(SecretSource.File, "/etc/zdr/configuration.key"),
                 NodeDirectory = "/srv/zabbix-config",
+                HostFiles = true,
             },
             topology.Configuration! with { Copies = [], Include = [], Exclude = [] });
         Assert.Equal(["etcd-1", "backup-1"], topology.Configuration.Copies);

@@ -152,7 +152,7 @@ public sealed class NewDrTopologyCommand : AccessCmdlet
             var read = SaveTopology.Run(draft, Force);
             if (created.Count > 0)
             {
-                SayLast($"Created {string.Join(" and ", created)}. Keep a copy off site: a rebuild needs it.");
+                SayLast($"Created {string.Join(" and ", created)}. Keep a copy off site, for a rebuild.");
             }
 
             read.Diagnostics.ToList().ForEach(finding => WriteWarning(finding.ToString()));

@@ -18,7 +18,7 @@ internal sealed class RepositoryEncryption : Check<IReadOnlyDictionary<int, bool
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
 
-    public override StateParts Parts => StateParts.Backups | StateParts.ServerRoles;
+    public override StateParts Parts => StateParts.Nodes | StateParts.Backups;
 
     public override IEnumerable<DrCheck> Evaluate(
         DeploymentState state, IReadOnlyDictionary<int, bool> facts, CheckThresholds limits) =>
