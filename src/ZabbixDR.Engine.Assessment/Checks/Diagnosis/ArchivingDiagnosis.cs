@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.Postgres;
@@ -123,7 +124,7 @@ internal sealed class ArchivingDiagnosis : ICheck
             return null;
         }
 
-        var command = archiver.ArchiveCommand ?? "empty";
+        var command = ShownValue.Of("archive_command", archiver.ArchiveCommand ?? "empty");
         return Override(look, advice, origins, "archive_command") ?? look.Fault(
             "command-differs",
             $"archive_command is {command}: it is not pgBackRest's archive-push to the stanza {settings.Stanza}",
@@ -138,7 +139,7 @@ internal sealed class ArchivingDiagnosis : ICheck
         var isOverride = advice.IsAlterSystemAnOverride && UnixPath.Name(origin?.File ?? "") == AutoConf.FileName;
         return !isOverride ? null : look.Fault(
             "overridden",
-            $"ALTER SYSTEM has set {name} to '{origin!.Value}', which overrides Patroni's setting",
+            $"ALTER SYSTEM has set {name} to '{ShownValue.Of(name, origin!.Value)}', which overrides Patroni's setting",
             $"Run ALTER SYSTEM RESET {name} in psql on the node, then Enable-PgWalArchiving.");
     }
 

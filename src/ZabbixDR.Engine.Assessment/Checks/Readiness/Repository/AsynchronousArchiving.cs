@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Patroni.Config;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Repository;
 
@@ -40,7 +41,7 @@ internal sealed class AsynchronousArchiving : NodeCheck<ArchivePush>
         return facts.HasTimeLimit ? EvaluateVersion(node.Name, facts.Version) : Verdict.Warn(
             node.Name,
             "an archive_command with a time limit for each repository",
-            facts.Command ?? "none",
+            ShownValue.Of("archive_command", facts.Command ?? "none"),
             "while one repository hangs, the others get no WAL either",
             $"Run Enable-PgWalArchiving.{facts.Caveat}");
     }
