@@ -8,7 +8,7 @@ name: here
 access: { user: nobody, identityFile: none, becomeMethod: none }
 sites: { A: {} }
 nodes: { here-1: { site: A, address: local, roles: [scratch] } }
-configuration: { directory: archives }
+configuration: { directory: archives, allowUnencrypted: true }
 readiness:
   minFreePercent: 100
   accepted:
@@ -17,9 +17,9 @@ readiness:
 
     # One process for all cases: each returns its result, and the test cases of both reports.
     $cases = @{
-        Mixed = @{ Data = @{ Topology = $topology; Id = 'node.*', 'configuration.*', 'backup.age' } }
-        Green = @{ Data = @{ Topology = $topology; Id = 'node.*', 'configuration.*'; Exclude = '*.age' } }
-        Strict = @{ Data = @{ Topology = $topology; Id = 'configuration.protection'; FailOnWarning = '*' } }
+        Mixed = @{ Data = @{ Topology = $topology; Id = 'node.*', 'configuration.*', 'backup.age', '*.readiness' } }
+        Green = @{ Data = @{ Topology = $topology; Id = 'node.*', '*.readiness', 'backup.age'; Exclude = '*.age' } }
+        Strict = @{ Data = @{ Topology = $topology; Id = 'schedule.readiness'; FailOnWarning = '*' } }
         NoJob = @{ Data = @{ Topology = $topology; Id = 'schedule.configuration' } }
         Lenient = @{ Data = @{ Topology = $topology; Id = 'schedule.configuration'; FailOnWarning = @() } }
         Tagged = @{ Data = @{ Topology = $topology; Id = 'node.*', 'configuration.*' }; Tag = 'node' }
@@ -54,10 +54,11 @@ Describe 'The readiness gate' {
         $runs.Mixed.Result | Should -Be Failed
         $runs.Mixed.Tests | Should -Be @(
             'Failed configuration.age: The newest configuration archive is recent and complete'
-            'Inconclusive configuration.protection: Configuration archives are encrypted and protected against changes'
+            'Inconclusive schedule.readiness: The scheduled job Readiness runs and succeeds'
             'Skipped backup.age: The newest backup is recent'
             'Skipped configuration.current: The newest configuration archive has the current files of the services'
             "Skipped configuration.omissions: The newest configuration archive leaves out none of the hosts' own files"
+            'Skipped configuration.protection: Configuration archives are encrypted and protected against changes'
             'Skipped node.room on here-1: The file systems of the node have free space'
             'Passed node.clock on here-1: The node''s clock is correct'
         )
@@ -103,7 +104,7 @@ Describe 'The readiness gate' {
 Describe 'The summary' {
     It 'shows the verdict and what to fix within 80 columns' {
         Import-Module (Join-Path (Split-Path $gate) ZabbixDR.psd1)
-        $summary = Test-DrReadiness node.*, configuration.age, configuration.protection -Summary -Topology $topology
+        $summary = Test-DrReadiness node.*, configuration.age, schedule.readiness -Summary -Topology $topology
         $lines = ($summary | Out-String -Stream -Width 200) -replace "`e\[[\d;]*m"
 
         $lines | Should -Contain 'Verdict : NOT READY'

@@ -28,6 +28,10 @@ public sealed class InitializationStep
     /// <summary>What the user must know before consenting.</summary>
     internal IReadOnlyList<string> Details { get; }
 
+    /// <summary>Its arguments for a topology file, or for the connected deployment if that is null.</summary>
+    public Dictionary<string, object> ParametersFor(string? topology) =>
+        topology is null ? Parameters : new(Parameters) { ["Topology"] = topology };
+
     /// <summary>The command line.</summary>
     public override string ToString() => $"{_call}";
 

@@ -23,7 +23,7 @@ public static class DraftKeys
         }
 
         List<string> keys = [key.Name];
-        notes["configuration.key"] = "Keep a copy of this key off site. Without it, no archive can be opened.";
+        notes["configuration.key"] = "Keep a copy of this key elsewhere. Without it, no archive can be opened.";
         topology = topology with { Configuration = archives with { Key = key, HostFiles = true } };
         if (draft.IsRepositoryNew && topology.PgBackRest is { } backups
             && backups.Repositories.All(one => one.CipherPass is null))

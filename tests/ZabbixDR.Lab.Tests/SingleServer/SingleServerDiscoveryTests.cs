@@ -64,8 +64,9 @@ public sealed class SingleServerDiscoveryTests(LabFixture fixture) : SingleServe
         await ShellAsync($"for file in $(find /etc -name pgbackrest.conf); do printf '{Other}' >$file; done");
         Run($"{Discovery} -Force");
         ChangeTopology(text => text);
-        var file = Path.Combine(Path.GetDirectoryName(TopologyFile)!, "BACKUP_ENCRYPTION_KEY");
-        Refuse(Command, "InitializationStopped", "passphrase");
+        var file = Path.Combine(Path.GetDirectoryName(TopologyFile)!, "secrets", "BACKUP_ENCRYPTION_KEY");
+        Refuse(Command, "RepositoryEncryptionDiffers", file);
+        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
         await File.WriteAllTextAsync(file, passphrase);
         File.SetUnixFileMode(file, UnixFileMode.UserRead);
 

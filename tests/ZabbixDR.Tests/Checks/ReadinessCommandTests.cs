@@ -43,9 +43,10 @@ public sealed class ReadinessCommandTests
     [InlineData("failOnWarning: []", NoJob + " -Quiet", "True")]
     [InlineData("accepted: { schedule.configuration: { status: warn, reason: a, until: 9999-12-31 } }",
         NoJob + " -Quiet", "True")]
-    [InlineData("", "Test-DrReadiness *.protection -Quiet", "True")]
-    [InlineData("", "Test-DrReadiness *.protection -Quiet -FailOnWarning *", "False")]
-    [InlineData("failOnWarning: [configuration.protection]", "Test-DrReadiness *.protection -Quiet", "False")]
+    [InlineData("", "Test-DrReadiness *.protection -Quiet", "False")]
+    [InlineData("", "Test-DrReadiness *.readiness -Quiet", "True")]
+    [InlineData("", "Test-DrReadiness *.readiness -Quiet -FailOnWarning *", "False")]
+    [InlineData("failOnWarning: [schedule.readiness]", "Test-DrReadiness *.readiness -Quiet", "False")]
     public void The_topology_and_the_parameters_decide(string readiness, string script, string answer) =>
         Assert.Equal(answer, $"{Assert.Single(Run(readiness, script).Require().Output)}");
 

@@ -164,11 +164,7 @@ public sealed class CompareDrConfigurationCommand : ArchiveCmdlet
 
     private void Write(ConfigurationComparisonOutcome outcome)
     {
-        foreach (var failure in outcome.Failures)
-        {
-            WriteFailure(failure);
-        }
-
+        outcome.Failures.ToList().ForEach(failure => WriteFailure(failure));
         WriteObject(outcome.Differences, enumerateCollection: true);
     }
 }

@@ -128,12 +128,7 @@ public sealed class InitializeDrDeploymentCommand : DeploymentCmdlet
     // Most notices of a step advise what a later step does anyway, so only -Verbose shows them.
     private List<object> Run(InitializationStep step)
     {
-        var parameters = step.Parameters;
-        if (Topology is not null)
-        {
-            parameters[nameof(Topology)] = FileSystemPath(Topology);
-        }
-
+        var parameters = step.ParametersFor(FileSystemPath(Topology));
         try
         {
             return NestedCommand.Run(step.Command, parameters, WriteWarning, WriteVerbose);

@@ -148,13 +148,8 @@ public sealed class NewDrTopologyCommand : AccessCmdlet
         var draft = DraftKeys.AddTo(await DraftAsync(path, cancellation), FileSystemPath(SecretDirectory));
         if (Ask(() => ShouldProcess(path, "Write topology file")))
         {
-            var created = draft.Keys.Where(key => !File.Exists(key)).ToList();
             var read = SaveTopology.Run(draft, Force);
-            if (created.Count > 0)
-            {
-                SayLast($"Created {string.Join(" and ", created)}. Keep a copy off site, for a rebuild.");
-            }
-
+            draft.Keys.ToList().ForEach(key => SayLast($"Keep a copy of {key} elsewhere: a rebuild needs it."));
             read.Diagnostics.ToList().ForEach(finding => WriteWarning(finding.ToString()));
             WriteObject(read.Require());
         }

@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 
