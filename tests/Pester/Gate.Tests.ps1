@@ -54,7 +54,7 @@ Describe 'The readiness gate' {
         $runs.Mixed.Result | Should -Be Failed
         $runs.Mixed.Tests | Should -Be @(
             'Failed configuration.age: The newest configuration archive is recent and complete'
-            'Inconclusive schedule.readiness: The scheduled job Readiness runs and succeeds'
+            'Inconclusive schedule.readiness on here-1: The scheduled job Readiness runs and succeeds'
             'Skipped backup.age: The newest backup is recent'
             'Skipped configuration.current: The newest configuration archive has the current files of the services'
             "Skipped configuration.omissions: The newest configuration archive leaves out none of the hosts' own files"
