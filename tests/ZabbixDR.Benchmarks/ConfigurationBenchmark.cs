@@ -127,7 +127,7 @@ internal static class ConfigurationBenchmark
         Candidate Backup(bool hostFiles, string module)
         {
             var section = $"configuration: {{ directory: {work}/{hostFiles}, key: 'file:{work}/key'"
-                + (hostFiles ? ", hostFiles: true }\n" : " }\n");
+                + (hostFiles ? " }\n" : ", hostFiles: false }\n");
             var topology = Regex.Replace(File.ReadAllText(lab.TopologyFile), @"(?m)^configuration:.*\n( .*\n)*", "");
             files.Add($"{lab.OperatorFolder}/bench-{hostFiles}.yaml");
             File.WriteAllText(files[^1], topology + section);

@@ -10,7 +10,10 @@ internal static class RepositoryOnly
     public static string TurnOn(string topology)
     {
         File.WriteAllText(s_key, "3q2+7wABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhs=");
-        return Regex.Replace(topology, "(?m)^configuration:.*", $"$0\n  key: file:{s_key}\n  inRepository: true");
+
+        // A discovered topology has a key of its own.
+        var key = Regex.IsMatch(topology, "(?m)^  key: ") ? "" : $"\n  key: file:{s_key}";
+        return Regex.Replace(topology, "(?m)^configuration:.*", $"$0{key}\n  inRepository: true");
     }
 
     /// <summary>Takes the key off site.</summary>
