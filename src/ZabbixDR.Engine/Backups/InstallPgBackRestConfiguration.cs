@@ -21,10 +21,10 @@ public sealed class InstallPgBackRestConfiguration
 {
     private const UnixFileMode Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead;
     private readonly DeploymentSession _deployment;
+    private readonly PgBackRestSources _sources;
     private readonly NodeFile? _file;
     private readonly ConfigurationText? _old;
     private readonly bool _hasIncluded;
-    private readonly string _included;
     private readonly ConfigurationText _new;
 
     private InstallPgBackRestConfiguration(
@@ -35,10 +35,11 @@ public sealed class InstallPgBackRestConfiguration
         _file = file;
         _old = old;
         _hasIncluded = sources.Included.Count > 0;
-        _included = sources.Elsewhere;
+        _sources = sources;
         _new = @new;
         Node = node;
         Path = sources.Path;
+        Guard = new(Repositories, deployment.PgBackRest.Stanza, Before, After);
         Difference = (old ?? ConfigurationText.Parse("")).DifferenceTo(@new);
         IsRight = old?.ToString() == @new.ToString()
             && file is { Mode: Mode } && file.Owner == Owner && file.Group == Owner;
@@ -54,24 +55,41 @@ public sealed class InstallPgBackRestConfiguration
     public IReadOnlyList<string> Difference { get; }
 
     /// <summary>The settings that the node loses, and what overrides the new file.</summary>
-    public IReadOnlyList<string> Warnings { get; private init; } = [];
+    public IReadOnlyList<string> Warnings =>
+    [
+        .. Removals(Path, Losses.Removed(Wanted))
+            .Concat(Repositories.SelectMany(
+                one => Losses.OfRetention(one.Number, one.KeepsBackups ? Retention.Of(one) : null)))
+            .Concat(Variables.Select(variable => $"{variable} overrides {Path}. Remove it.")).Select(OnNode),
+    ];
 
     /// <summary>
     /// A sentence for each repository that the new file points to another place, or whose retention
     /// passes between pgBackRest and ZabbixDR.
     /// </summary>
-    public IReadOnlyList<string> Moves { get; private init; } = [];
+    public IReadOnlyList<string> Moves =>
+        [.. Repositories.SelectMany(one => Losses.OfLocation(one.Number)).Concat(Guard.Handovers).Select(OnNode)];
 
     /// <summary>Whether the file needs no change, owner and mode included.</summary>
     public bool IsRight { get; }
 
-    /// <summary>Whether pgBackRest would delete kept backups with the new file.</summary>
-    public bool LosesKeptBackups => Unguarded.Count > 0;
-
     /// <summary>Whether the node has the stanza, and the new file points a repository of it elsewhere.</summary>
-    internal bool MovesRepository { get; private init; }
+    internal bool MovesRepository => Repositories.Any(one => Guard.Moves(one.Number));
 
-    private IReadOnlyList<string> Unguarded { get; init; } = [];
+    internal GuardChange Guard { get; }
+
+    private IReadOnlyList<ConfigurationEntry> Wanted { get; init; } = [];
+
+    private IReadOnlyList<string> Variables { get; init; } = [];
+
+    private IReadOnlyList<RepositorySettings> Repositories =>
+        RepositoryHost.ReachedBy(_deployment.Topology, Node.Definition);
+
+    private ConfigurationText Before => ConfigurationText.Parse(_sources.Whole ?? "");
+
+    private ConfigurationText After => ConfigurationText.Parse($"{_new}{_sources.Elsewhere}");
+
+    private ConfigurationLosses Losses => new(Before, After, _deployment.PgBackRest.Stanza);
 
     private string Owner => _deployment.PgBackRest.UserOn(Node.Definition);
 
@@ -115,59 +133,86 @@ public sealed class InstallPgBackRestConfiguration
             .UnlessAbsentAsync(
                 () => PgBackRestEnvironment.FindConflictsAsync(deployment.Topology, node, wanted, cancellation))
             .ConfigureAwait(false);
-        var after = ConfigurationText.Parse($"{content}{sources.Elsewhere}");
-        var losses = new ConfigurationLosses(before, after, settings.Stanza);
-        var repositories = RepositoryHost.ReachedBy(deployment.Topology, node.Definition);
-        var guard = new GuardChange(deployment, node, before, after);
-        var unguarded = await guard.FindLossesAsync(cancellation).ConfigureAwait(false);
-        var moves = repositories.SelectMany(one => losses.OfLocation(one.Number)).Concat(guard.Handovers);
-        var warnings = Removals(sources.Path, losses.Removed(wanted))
-            .Concat(repositories.SelectMany(
-                one => losses.OfRetention(one.Number, one.KeepsBackups ? Retention.Of(one) : null)))
-            .Concat(unguarded.Select(loss => $"{loss}."))
-            .Concat((variables ?? []).Select(variable => $"{variable} overrides {sources.Path}. Remove it."));
         return new InstallPgBackRestConfiguration(deployment, node, sources, file, content)
         {
-            Warnings = [.. warnings.Select(warning => $"{node.Name}: {warning}")],
-            Moves = [.. moves.Select(move => $"{node.Name}: {move}")],
-            MovesRepository = repositories.Any(one => losses.OfLocation(one.Number).Any()),
-            Unguarded = unguarded,
+            Wanted = wanted,
+            Variables = [.. variables ?? []],
         };
+    }
+
+    /// <summary>A sentence for each repository in which the node's backups end.</summary>
+    /// <param name="used">The numbers of the repositories that have sets. The others can move without a loss.</param>
+    internal IEnumerable<string> Abandoned(IEnumerable<int> used) =>
+        used.SelectMany(Losses.OfLocation).Concat(Losses.OfRepositories()).Select(OnNode);
+
+    /// <summary>
+    /// The same file with the present retention of a repository. If the node has none yet, it gets an unlimited one.
+    /// </summary>
+    internal InstallPgBackRestConfiguration WithoutRetentionOf(RepositorySettings repository)
+    {
+        var text = Repositories.All(one => one.Number != repository.Number)
+            ? _new
+            : Guard.WithoutRetentionOf(repository, _sources, _new);
+        return new(_deployment, Node, _sources, _file, text) { Wanted = Wanted, Variables = Variables };
     }
 
     /// <summary>The result where the file needs no change.</summary>
     public PgBackRestConfiguration Unchanged() => new() { Node = Node.Name, Path = Path, Changed = false };
 
-    /// <summary>Has pgBackRest read the repositories with the new file, copies the old file, and replaces it.</summary>
+    /// <summary>Has pgBackRest read the repositories with the new file. A new host can read them only now.</summary>
     /// <param name="permit">The user's consent.</param>
     /// <param name="force">
-    /// Whether to write the file even if a repository cannot be reached now, or if pgBackRest will delete kept backups.
+    /// Whether to accept a repository that cannot be reached now, and that pgBackRest will delete kept backups.
     /// A repository that the new configuration does not open is refused all the same.
     /// </param>
     /// <param name="timeLimit">The longest time for reading the repositories.</param>
     /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>RepositoryNotOpened</c>, <c>RepositoryUnproven</c>, <c>KeptBackupsUnguarded</c>, <c>RunHoldsNode</c> and
-    /// those of <see cref="NodeFiles"/>. The file is unchanged then.
+    /// those of <see cref="NodeFiles"/>.
     /// </exception>
-    public async Task<PgBackRestConfiguration> RunAsync(
+    public async Task<ConfigurationTrial> TryAsync(
         ChangePermit permit, bool force, TimeSpan timeLimit, CancellationToken cancellation)
     {
-        if (!force && Unguarded is [var loss, ..])
-        {
-            throw KeepErrors.KeptBackupsUnguarded(Node.Name, loss);
-        }
-
         var changing = await _deployment.Nodes.ChangingAsync(Node, permit, cancellation).ConfigureAwait(false);
         var node = await SharedNode.OfAsync(changing, cancellation, permit.Command).ConfigureAwait(false);
         var folder = AsOwner.FolderOf(Path);
         await node.RunAsync(AsOwner.MakeFolder(folder, Owner, "0750"), cancellation).ConfigureAwait(false);
-        var tried = await TryAsync(node, force, timeLimit, cancellation).ConfigureAwait(false);
+        var (tried, failure) = await DrException.TryAsync(() => ReadWithNewFileAsync(node, timeLimit, cancellation))
+            .ConfigureAwait(false);
+        tried ??= force && failure!.Id != nameof(RepositoryNotOpened) ? [] : throw failure!;
+        var empty = tried.Where(one => !one.HasStanza).Select(one => one.Number).ToList();
+        var unmounted = await FindUnmountedAsync(empty, cancellation).ConfigureAwait(false);
+        var retentions = (
+            from repository in Repositories
+            let unread = failure ?? unmounted.GetValueOrDefault(repository.Number)
+            let sets = tried.Where(one => one.Number == repository.Number).SelectMany(one => one.Sets)
+            select new RetentionChange(
+                repository, Guard.Of(repository), (unread is null ? [.. sets] : null, unread), Clock.Now)).ToList();
+        if (!force && retentions.Find(one => one.KeptLoss is not null) is { } unguarded)
+        {
+            throw KeepErrors.KeptBackupsUnguarded(Node.Name, unguarded.KeptLoss!);
+        }
+
+        return new(node, retentions)
+        {
+            Opened = [.. tried.Where(one => one.HasStanza).Select(one => one.Number)],
+            Empty = [.. empty.Except(unmounted.Keys)],
+        };
+    }
+
+    /// <summary>Copies the old file, and replaces it.</summary>
+    /// <exception cref="DrException">
+    /// <c>ConfigurationNotTaken</c>, <c>RunHoldsNode</c> and those of <see cref="NodeFiles"/>. The file is unchanged
+    /// then.
+    /// </exception>
+    public async Task<PgBackRestConfiguration> RunAsync(ConfigurationTrial trial, CancellationToken cancellation)
+    {
+        ArgumentNullException.ThrowIfNull(trial);
+        var node = trial.Node;
         var kept = _old is null ? null : await CopyOldAsync(node, cancellation).ConfigureAwait(false);
         await WriteAsync(node, Path, cancellation).ConfigureAwait(false);
         await RequireAcceptedAsync(node, cancellation).ConfigureAwait(false);
-        var empty = tried.Where(one => one is { HasStanza: false, Failure: null }).Select(one => one.Number).ToList();
-        var unmounted = await FindUnmountedAsync(empty, cancellation).ConfigureAwait(false);
         return new PgBackRestConfiguration
         {
             Node = Node.Name,
@@ -175,15 +220,17 @@ public sealed class InstallPgBackRestConfiguration
             Changed = true,
             Difference = Difference,
             KeptAs = kept,
-            Opened = [.. tried.Where(one => one.HasStanza).Select(one => one.Number)],
-            Empty = [.. empty.Except(unmounted)],
+            Opened = trial.Opened,
+            Empty = trial.Empty,
         };
     }
 
-    private async Task<List<int>> FindUnmountedAsync(List<int> empty, CancellationToken cancellation)
+    private string OnNode(string text) => $"{Node.Name}: {text}";
+
+    private async Task<Dictionary<int, DrException>> FindUnmountedAsync(List<int> empty, CancellationToken cancellation)
     {
-        var unmounted = new List<int>();
-        foreach (var repository in RepositoryHost.ReachedBy(_deployment.Topology, Node.Definition))
+        var unmounted = new Dictionary<int, DrException>();
+        foreach (var repository in Repositories)
         {
             try
             {
@@ -195,7 +242,7 @@ public sealed class InstallPgBackRestConfiguration
             }
             catch (DrException failure) when (failure.Kind == DrErrorKind.Precondition)
             {
-                unmounted.Add(repository.Number);
+                unmounted.Add(repository.Number, failure);
                 _deployment.Notices.Add(failure.Message);
             }
         }
@@ -274,8 +321,8 @@ public sealed class InstallPgBackRestConfiguration
         throw ConfigurationNotTaken(failure);
     }
 
-    private async Task<IReadOnlyList<RepositoryTrial>> TryAsync(
-        SharedNode node, bool force, TimeSpan timeLimit, CancellationToken cancellation)
+    private async Task<IReadOnlyList<RepositoryTrial>> ReadWithNewFileAsync(
+        SharedNode node, TimeSpan timeLimit, CancellationToken cancellation)
     {
         var path = $"{Path}.zabbixdr-trial";
         await WriteAsync(node, path, cancellation).ConfigureAwait(false);
@@ -290,20 +337,9 @@ public sealed class InstallPgBackRestConfiguration
                     : RepositoryUnproven(failed.Failure);
             }
 
-            var before = ConfigurationText.Parse($"{_old}{_included}");
-            var after = ConfigurationText.Parse($"{_new}{_included}");
-            if (!force && new GuardChange(_deployment, Node, before, after).LossIn(trials) is { } loss)
-            {
-                throw KeepErrors.KeptBackupsUnguarded(Node.Name, loss);
-            }
-
             await new ConnectionsOfNewFile(_deployment, Node, path, _hasIncluded)
-                .RequireAsync(before, after, cancellation).ConfigureAwait(false);
+                .RequireAsync(Before, After, cancellation).ConfigureAwait(false);
             return trials;
-        }
-        catch (DrException failure) when (force && failure.Id != nameof(RepositoryNotOpened))
-        {
-            return [];
         }
         finally
         {

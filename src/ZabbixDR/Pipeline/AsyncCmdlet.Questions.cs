@@ -140,6 +140,7 @@ public abstract partial class AsyncCmdlet
 
     /// <summary>
     /// Asks for a change that has a high impact, whatever the command declares. If nobody is asked, it shows the text.
+    /// The caller first handles <see cref="IsUnattended"/>.
     /// </summary>
     private protected ChangePermit? AskToLose(string text, string question, string title, bool force)
     {
@@ -149,7 +150,7 @@ public abstract partial class AsyncCmdlet
             return AskToChange(text, question, title);
         }
 
-        if (force || IsUnattended() || !Confirmation.IsNeeded(this, MyInvocation, GetVariableValue, ConfirmImpact.High))
+        if (force || !AsksForLoss())
         {
             Say(text);
             return Permit(title);
@@ -159,8 +160,11 @@ public abstract partial class AsyncCmdlet
     }
 
     /// <summary>Whether a change with a high impact would prompt, and nobody could answer.</summary>
-    private protected bool IsUnattended() => !Confirmation.CanBeGiven(Host)
-        && Confirmation.IsNeeded(this, MyInvocation, GetVariableValue, ConfirmImpact.High);
+    private protected bool IsUnattended() => !Confirmation.CanBeGiven(Host) && AsksForLoss();
+
+    // The consent to the plan of Initialize-DrDeployment, which every script must give, does not cover a loss.
+    private bool AsksForLoss() =>
+        NestedCommand.IsRunning || Confirmation.IsNeeded(this, MyInvocation, GetVariableValue, ConfirmImpact.High);
 
     private ChangePermit Permit(string title) =>
         Keep(ChangePermit.AfterConsent(title, new QuestionsOfRun(this).AskAsync, MyInvocation.MyCommand?.Name));

@@ -11,7 +11,13 @@ internal static class NestedCommand
     private const string Script =
         "param($command, $arguments) $ErrorActionPreference = 'Stop'; & $command @arguments 3>&1 6>&1";
 
-    /// <summary>Runs it without a prompt. Its first error ends it.</summary>
+    [ThreadStatic]
+    private static bool s_isRunning;
+
+    /// <summary>Whether the cmdlet on this thread is a nested one.</summary>
+    public static bool IsRunning => s_isRunning;
+
+    /// <summary>Runs it. It prompts only for a loss of backups. Its first error ends it.</summary>
     /// <param name="name">The cmdlet.</param>
     /// <param name="parameters">Its arguments.</param>
     /// <param name="warn">Receives its warnings.</param>
@@ -39,6 +45,7 @@ internal static class NestedCommand
         var results = new List<object>();
         try
         {
+            s_isRunning = true;
             shell.Invoke(input: null, output: results);
 
             // After Ctrl+C, Invoke returns as if the cmdlet had finished.
@@ -48,6 +55,7 @@ internal static class NestedCommand
         }
         finally
         {
+            s_isRunning = false;
             results.Select(Unwrap).OfType<WarningRecord>().ToList().ForEach(record => warn(record.Message));
             results.Select(Unwrap).OfType<InformationRecord>().ToList().ForEach(record => inform($"{record}"));
         }

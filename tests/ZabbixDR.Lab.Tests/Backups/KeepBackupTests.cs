@@ -14,6 +14,11 @@ public sealed class KeepBackupTests(LabFixture fixture, ITestOutputHelper output
     [PowerShellFact]
     public async Task A_kept_set_outlives_every_expiry_until_its_protection_ends()
     {
+        await ConnectAsync(Fixture.TopologyWith("full: 2", "full: 1"));
+        await ExpectAsync(
+            "& { $ConfirmPreference = 'High'; Install-PgBackRestConfiguration -Merge }", "from 2 full backups");
+        await OnServersAsync("grep -qx repo1-retention-full=2 /etc/pgbackrest/pgbackrest.conf");
+
         await ConnectAsync(Fixture.TopologyWith(s_keeping));
         await ExpectErrorAsync("Invoke-PgBackRestBackup Full -Keep", "would delete kept backups");
         await ExpectAsync($"{Checks} | Format-List Id, Status", "Fail");
@@ -60,7 +65,7 @@ public sealed class KeepBackupTests(LabFixture fixture, ITestOutputHelper output
         await ExpectErrorAsync($"Remove-PgBackRestBackup {recent}", "the only current full set");
         await ExpectErrorAsync(
             $"Install-PgBackRestConfiguration -Merge -Topology '{withoutKeeping}'",
-            $"past the retention: {full}, {kept}");
+            $"would delete the kept backups {full}, {kept}");
 
         await TypeAsync($"Protect-PgBackRestBackup {full} -Until 2999-01-01; Unprotect-PgBackRestBackup {kept}");
         Assert.Equal(kept, await TypeAsync("(Remove-PgBackRestBackup 6>$null).Label"));

@@ -34,6 +34,9 @@ public static class ComparePgBackRestConfiguration
     private const string AcceptedId = Prefix + "accepted";
     private const string EnvironmentId = Prefix + "environment";
     private const string NodesId = Prefix + "nodes";
+    private const string RetentionRemedy = "If the node's retention is the right one, correct the topology file. "
+        + "Otherwise run Install-PgBackRestConfiguration -Merge. It lists the backups that a shorter retention "
+        + "removes, and asks.";
 
     /// <summary>Compares the configurations.</summary>
     /// <param name="deployment">The deployment.</param>
@@ -152,9 +155,12 @@ public static class ComparePgBackRestConfiguration
             && HostOptions.IsProtectedType(value);
         return Comparison.Fail(Id, node, expected, actual, finding) with
         {
-            Remediation = isProtected
-                ? HostOptions.TypeRemedy(entry.Name, value!)
-                : "Run Install-PgBackRestConfiguration, or correct the topology file.",
+            Remediation = entry.Name switch
+            {
+                _ when isProtected => HostOptions.TypeRemedy(entry.Name, value!),
+                _ when entry.Name.Contains("-retention-", StringComparison.Ordinal) => RetentionRemedy,
+                _ => "Run Install-PgBackRestConfiguration, or correct the topology file.",
+            },
         };
     }
 

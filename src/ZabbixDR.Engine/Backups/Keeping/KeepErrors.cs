@@ -22,13 +22,13 @@ internal static class KeepErrors
         $"repository {repository.Number} has recorded the retention {recorded}, and the topology has "
         + RetentionRecord.Describe(repository);
 
-    /// <error>The topology keeps less than the repository has recorded, so nothing was expired.</error>
-    public static DrException RetentionOutdated(string node, RepositorySettings repository, RetentionRecord recorded) =>
+    /// <error>The topology keeps less than the retention that is installed, so nothing was expired.</error>
+    public static DrException RetentionOutdated(string node, RepositorySettings repository, string difference) =>
         DrException.Refusal(
             DrErrorKind.Precondition,
             node,
             $"Expiring the sets of repository {repository.Number}",
-            $"{Difference(repository, recorded)}, which may keep less",
+            $"{difference}, which may keep less",
             RecordRemedy)
         .Advising(RepairCmdlets.InstallConfiguration);
 

@@ -21,8 +21,8 @@ internal sealed class ConfigurationLosses(ConfigurationText before, Configuratio
     /// <param name="applied">The retention that ZabbixDR applies instead of the file's; null for none.</param>
     public IEnumerable<string> OfRetention(int repository, Retention? applied = null)
     {
-        var (old, @new) = (Retention.In(before, stanza, repository), Retention.In(after, stanza, repository));
-        old = old.FullText is null ? Retention.In(before, stanza, repository, "backup") : old;
+        var old = Retention.Installed(before, stanza, repository, "expire");
+        var @new = Retention.In(after, stanza, repository);
         var name = $"repository {repository}";
         if (old.IsGuard && @new.FullText is not null)
         {
@@ -52,10 +52,6 @@ internal sealed class ConfigurationLosses(ConfigurationText before, Configuratio
             yield return $"{name} loses its retention of {old.FullText}, so no full backup expires any more. "
                 + "Set pgbackrest.retention in the topology file.";
         }
-        else if (old.FullText is not null && @new.FullText is not null && old.Days.HasValue != @new.Days.HasValue)
-        {
-            yield return $"{name} keeps {@new.FullText} instead of {old.FullText}. This applies from the next backup.";
-        }
 
         if (@new.ShortensWindow && @new != old)
         {
@@ -63,6 +59,13 @@ internal sealed class ConfigurationLosses(ConfigurationText before, Configuratio
                 + "Older backups do not allow point-in-time recovery.";
         }
     }
+
+    /// <summary>The repositories that a configured stanza no longer uses.</summary>
+    public IEnumerable<string> OfRepositories() =>
+        from prefix in before.RepositoriesOf(stanza).Except(after.RepositoriesOf(stanza))
+        where before.Stanzas.Contains(stanza)
+        select SafeText.Of($"{prefix} is not in the topology, so it gets no more WAL and no more backups. "
+            + "-Merge keeps it.");
 
     /// <summary>The changes that point a repository of a configured stanza to another place.</summary>
     public IEnumerable<string> OfLocation(int repository)

@@ -75,9 +75,9 @@ internal sealed class ConfigurationReader(PgBackRestCommands commands, INode nod
     {
         var command = commands.Trial(configFile, withIncluded);
         var document = await new StanzaReader(commands, node).InfoAsync(command, cancellation).ConfigureAwait(false);
-        var marked = KeptSets.Describe(InfoReader.Backups(document, node.Name), [], Clock.Now)
-            .Where(set => set.IsKept).ToLookup(set => set.Repository, set => set.Label);
-        return [.. document.Repo.Select(one => TrialOf(one) with { Protected = [.. marked[one.Key]] })];
+        var sets = KeptSets.Describe(InfoReader.Backups(document, node.Name), commands.Repositories, Clock.Now)
+            .ToLookup(set => set.Repository);
+        return [.. document.Repo.Select(one => TrialOf(one) with { Sets = [.. sets[one.Key]] })];
     }
 
     /// <summary>The same node with a configuration file that is not in use yet.</summary>

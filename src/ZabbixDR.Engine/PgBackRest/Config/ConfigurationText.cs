@@ -29,6 +29,15 @@ internal sealed class ConfigurationText
             .Where(section => section != Global && !section.Contains(':', StringComparison.Ordinal)),
     ];
 
+    /// <summary>Whether a stanza is set up with a repository. A package's sample file has no stanza.</summary>
+    public bool HasRepository(string stanza, int repository) => Options.Any(option => option.Section == stanza)
+        && (repository == 1 || RepositoriesOf(stanza).Contains($"repo{repository}"));
+
+    /// <summary>The prefixes of the repositories for which a stanza has options, such as repo2.</summary>
+    public IEnumerable<string> RepositoriesOf(string stanza) => Options
+        .Where(option => option.Section.Split(':')[0] is var scope && (scope == stanza || scope == Global))
+        .Select(option => option.Name.Split('-')[0]).Where(prefix => prefix is ['r', 'e', 'p', 'o', _, ..]).Distinct();
+
     /// <summary>The value that a command uses; null if the option is not set for it.</summary>
     /// <param name="stanza">The stanza.</param>
     /// <param name="command">The command; null for one without a section of its own.</param>

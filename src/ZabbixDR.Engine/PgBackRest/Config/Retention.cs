@@ -17,6 +17,9 @@ internal sealed record Retention(int? Full, int? Days, int? Diff)
     /// </summary>
     public static Retention Guard { get; } = new(Unlimited, null, Unlimited);
 
+    /// <summary>The commands that apply a retention. Each can have its own.</summary>
+    public static IReadOnlyList<string> Commands { get; } = ["expire", "backup"];
+
     /// <summary>Whether pgBackRest removes sets with this retention.</summary>
     public bool RemovesSets => Full < Unlimited || Days < Unlimited || Diff < Unlimited;
 
@@ -53,6 +56,10 @@ internal sealed record Retention(int? Full, int? Days, int? Diff)
         _ => "backup",
     });
 
+    /// <summary>All limits, such as "4 full backups, with the WAL of 2 full backups".</summary>
+    public string Text => (RemovesSets ? SetsText : "all backups")
+        + (ShortensWindow && Archive < Unlimited ? $", with the WAL of {ArchiveText}" : "");
+
     public static Retention Of(RepositorySettings repository) =>
         new(repository.RetentionFull, repository.RetentionDays, repository.RetentionDiff);
 
@@ -83,6 +90,38 @@ internal sealed record Retention(int? Full, int? Days, int? Diff)
             Archive = Number("archive") ?? (type == PgBackRestBackupType.Diff ? diff : null),
             ArchiveType = type,
         };
+    }
+
+    /// <summary>The same, but where only one command has a limit, that is the retention in force.</summary>
+    public static Retention Installed(ConfigurationText text, string stanza, int repository, string command)
+    {
+        var own = In(text, stanza, repository, command);
+        var other = In(text, stanza, repository, Commands.First(one => one != command));
+        own = own.FullText is null ? own with { Full = other.Full, Days = other.Days } : own;
+        own = own.Archive is null ? own with { Archive = other.Archive, ArchiveType = other.ArchiveType } : own;
+        return own with { Diff = own.Diff ?? other.Diff };
+    }
+
+    /// <summary>Whether it may remove a set or WAL that another retention keeps.</summary>
+    public bool KeepsLessThan(Retention other) => AtLeast(other) != this;
+
+    /// <summary>Raises each limit that may keep less than that of a floor. A floor of 0 asks for nothing.</summary>
+    public Retention AtLeast(Retention floor)
+    {
+        var raised = Diff < (floor.Diff ?? Unlimited) ? this with { Diff = floor.Diff ?? Unlimited } : this;
+
+        // Either of a number and a time can keep more than the other.
+        raised = (Full, Days, floor) switch
+        {
+            (_, _, { Full: 0 }) or (null or Unlimited, null or Unlimited, _) => raised,
+            ({ } full, _, { Full: { } least }) => raised with { Full = Math.Max(full, least) },
+            (_, { } days, { Days: { } least }) => raised with { Days = Math.Max(days, least) },
+            _ => raised with { Full = Unlimited, Days = null },
+        };
+        var hasEnoughWal = !raised.ShortensWindow || Archive == Unlimited
+            || (floor.Archive <= Archive && floor.ArchiveType >= ArchiveType) || floor.Archive == 0
+            || (floor.Full <= Archive && ArchiveType == PgBackRestBackupType.Full);
+        return hasEnoughWal ? raised : raised with { Archive = null, ArchiveType = PgBackRestBackupType.Full };
     }
 
     /// <summary>The options that override the retention in pgbackrest.conf.</summary>

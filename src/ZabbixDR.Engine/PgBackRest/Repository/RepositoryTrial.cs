@@ -6,6 +6,6 @@ namespace ZabbixDR.Engine.PgBackRest.Repository;
 /// <param name="Failure">Why the repository cannot be read; null if it can, or if the stanza does not exist.</param>
 internal sealed record RepositoryTrial(int Number, bool HasStanza, DrException? Failure)
 {
-    /// <summary>The labels of the repository's protected sets.</summary>
-    public IReadOnlyList<string> Protected { get; init; } = [];
+    /// <summary>The repository's sets, oldest first.</summary>
+    public IReadOnlyList<PgBackRestBackup> Sets { get; init; } = [];
 }

@@ -5,7 +5,7 @@ namespace ZabbixDR.Engine.Schedules.OldJobs;
 /// <summary>How often a job runs in a week, closely enough to compare two schedules.</summary>
 internal static class CronRate
 {
-    private const double Monthly = 0.25;
+    private const double Monthly = 7 * 12 / 365.0;
     private const double Hourly = 24 * 7;
     private static readonly string[] s_days = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
 
@@ -21,7 +21,7 @@ internal static class CronRate
         _ => Monthly,
     };
 
-    /// <summary>Of a time of systemd.time(7). One with a date counts as once a month.</summary>
+    /// <summary>Of a time of systemd.time(7). One with a date counts as if it named no month.</summary>
     public static double OfCalendar(string time)
     {
         var parts = time.Replace("*-*-* ", "", StringComparison.Ordinal).Split(' ');
@@ -30,6 +30,7 @@ internal static class CronRate
         {
             [_] => 7,
             [var weekday, _] when char.IsLetter(weekday[0]) => Count(weekday, 7),
+            [var date, _] => Count(date.Split('-', '~')[^1], 28) * Monthly,
             _ => Monthly,
         };
         return days * Count(clock[0], 24) * Count(clock[1], 60);

@@ -19,14 +19,16 @@ namespace ZabbixDR.Commands.Backups;
 /// open a repository, nothing is written (RepositoryNotOpened).</para>
 /// <para>Options for which the topology has no key are preserved, such as the address and the keys of a repository on
 /// Azure, GCS or SFTP. The type of such a repository is never changed (RepositoryTypeDiffers).</para>
-/// <para>A warning names each setting that the node would lose, a retention that changes between days and backups, and
-/// a PGBACKREST_ variable that overrides the file. If a repository gets a different path or bucket, the command says so
-/// before it writes anything.</para>
+/// <para>A warning names each setting that the node would lose, and a PGBACKREST_ variable that overrides the
+/// file.</para>
+/// <para>If the topology shortens a retention, or changes it between days and backups, the command lists the backups
+/// that will be removed, and prompts. If nobody can answer, the longer retention stays, and a warning says so. The
+/// command also prompts before it drops a repository, or points one that has backups to another path or bucket. If
+/// nobody can answer that, it writes nothing (BackupLossUnconfirmed). -Confirm:$false accepts all of these.</para>
 /// <para>If a repository's retention has keep, weekly, monthly or yearly, the file gets an unlimited retention, because
-/// pgBackRest would delete kept backups. If you remove these keys again, a warning lists the backups that pgBackRest
-/// will delete, and the command needs -Force.</para>
-/// <para>Such a repository records its retention, so that an outdated topology expires nothing. If the topology
-/// shortens the retention, the command lists the backups that will be removed, and prompts.</para>
+/// pgBackRest would delete kept backups. The repository records the retention instead, so that an outdated topology
+/// expires nothing. If you remove these keys again, a warning lists the kept backups that pgBackRest will delete, and
+/// the command needs -Force.</para>
 /// <para>A copy of the old file stays beside the new one. The new file belongs to the database user and has mode 0640.
 /// A second run changes nothing.</para>
 /// <para>Repository hosts come first, because the other nodes reach the repository through them. They connect with
@@ -42,7 +44,8 @@ namespace ZabbixDR.Commands.Backups;
 /// </example>
 /// <example>
 /// <code>Install-PgBackRestConfiguration -Merge -Confirm:$false</code>
-/// <para>Sets the options of the topology and keeps everything else in the files. Does not prompt.</para>
+/// <para>Sets the options of the topology and keeps everything else in the files. Does not prompt, even for a
+/// shorter retention.</para>
 /// </example>
 /// <seealso cref="Checks.TestPgBackRestConfigurationCommand"/>
 /// <seealso cref="MountPgBackRestRepositoryCommand"/>
@@ -79,60 +82,49 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = PgBackRestClient.DefaultTimeLimit;
 
+    private string Command => $"Install-PgBackRestConfiguration{(Merge ? " -Merge" : "")}";
+
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        List<(InstallPgBackRestConfiguration? Install, DrException? Failure)> prepared = [];
-        foreach (var node in InstallPgBackRestConfiguration.NodesOf(Deployment).Intersect(ChosenNodes()))
-        {
-            prepared.Add(await DrException.TryAsync(
-                () => InstallPgBackRestConfiguration.PrepareAsync(Deployment, node, Merge, cancellation)));
-        }
+        var files = await NewConfigurations.PrepareAsync(Deployment, ChosenNodes(), Merge, cancellation);
+        files.Warnings.ToList().ForEach(WriteWarning);
 
-        OfAllNodes(install => install.Warnings).ForEach(WriteWarning);
-
-        // A script may move a repository on purpose. A warning would end it if it stops at warnings.
-        OfAllNodes(install => install.Moves).ForEach(move => Say(move));
-        var nodes = prepared.Where(one => one.Install is { } install && (Force || !install.LosesKeptBackups));
-        if (!await RecordRetentionAsync(nodes.Select(one => one.Install!.Node), _ => true, Force, cancellation))
-        {
-            return;
-        }
-
-        foreach (var one in prepared)
+        // A script may move an empty repository on purpose. A warning would end it if it stops at warnings.
+        files.Notices.ToList().ForEach(notice => Say(notice));
+        var goesOn = ConfirmLosses(files.Abandoned, "Writing pgBackRest's configuration", Command)
+            && await SettleRetentionsAsync(files, trial: null, Force, Command, cancellation);
+        foreach (var (install, failure) in files.Files.TakeWhile(_ => goesOn))
         {
             try
             {
-                await InstallAsync(one.Install ?? throw one.Failure!, cancellation);
+                goesOn = await InstallAsync(files, files.AsSettled(install ?? throw failure!), cancellation);
             }
-            catch (DrException failure) when (failure.Node is not null)
+            catch (DrException error) when (error.Node is not null)
             {
-                WriteFailure(failure);
+                WriteFailure(error);
             }
         }
-
-        List<string> OfAllNodes(Func<InstallPgBackRestConfiguration, IEnumerable<string>> texts) =>
-        [
-            .. NameList.Merge(
-                from install in prepared.Select(one => one.Install).OfType<InstallPgBackRestConfiguration>()
-                from text in texts(install)
-                select ((string?)install.Node.Name, text)),
-        ];
     }
 
-    private async Task InstallAsync(InstallPgBackRestConfiguration install, CancellationToken cancellation)
+    // False if the user declines a shorter retention.
+    private async Task<bool> InstallAsync(
+        NewConfigurations files, InstallPgBackRestConfiguration install, CancellationToken cancellation)
     {
-        var node = install.Node;
+        var action = string.Join("\n  ", install.Difference.Prepend("Write pgBackRest's configuration")) + "\n";
         if (install.IsRight)
         {
             WriteObject(install.Unchanged());
-            return;
         }
-
-        var difference = string.Concat(install.Difference.Select(line => $"\n  {line}"));
-        if (AskToChange($"{node.Name}:{install.Path}", $"Write pgBackRest's configuration{difference}\n") is { } permit)
+        else if (AskToChange($"{install.Node.Name}:{install.Path}", action) is { } permit)
         {
-            var result = await install.RunAsync(permit, Force, Timeout, cancellation);
+            var trial = await install.TryAsync(permit, Force, Timeout, cancellation);
+            if (!await SettleRetentionsAsync(files, trial, Force, Command, cancellation))
+            {
+                return false;
+            }
+
+            var result = await files.AsSettled(install).RunAsync(trial, cancellation);
             foreach (var number in result.Empty.Where(_withoutStanza.Add))
             {
                 SayLast($"Repository {number} has no stanza, so archiving to it fails. If it is new, run "
@@ -142,5 +134,7 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
             SayArchiveIsOutdated();
             WriteObject(result);
         }
+
+        return true;
     }
 }

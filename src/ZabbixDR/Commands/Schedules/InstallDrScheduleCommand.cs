@@ -31,6 +31,9 @@ namespace ZabbixDR.Commands.Schedules;
 /// not estimate the free space and does not look for a second primary, unlike Invoke-PgBackRestBackup.</para>
 /// <para>A repository that keeps backups records its retention, and no job with a shorter one expires anything. If the
 /// topology shortens the retention, the command lists the backups that will be removed, and prompts.</para>
+/// <para>It also prompts if full backups would be taken more often than so far, so that a retention by number covers
+/// less time. The same goes for removing a backup job, dropping a repository, and replacing another deployment's jobs.
+/// If nobody can answer, it installs nothing (BackupLossUnconfirmed). -Confirm:$false accepts these losses.</para>
 /// <para>A warning names each older cron job that backs up the same data: in /etc/crontab, /etc/cron.d and the users'
 /// crontabs, including through a script. They stay unless you add -RetireCronJob.</para>
 /// <para>-WhatIf lists the files, and -WhatIf -Verbose also shows their content. Get-DrSchedule shows how the jobs
@@ -79,9 +82,13 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
     protected override async Task<HostSchedule> PrepareAsync(HostSchedule schedule, CancellationToken cancellation)
     {
         var wanted = await schedule.ToInstallAsync(ChosenOn(schedule), cancellation);
-        AddHostWarnings(wanted.Node.Name, [.. wanted.Displaced, .. await wanted.TryAsync(cancellation)]);
+        AddHostWarnings(wanted.Node.Name, await wanted.TryAsync(cancellation));
         return wanted;
     }
+
+    /// <inheritdoc/>
+    protected override Task<bool> ConfirmAsync(IReadOnlyList<HostSchedule> schedules, CancellationToken cancellation) =>
+        ConfirmJobsAsync(schedules, RetireCronJob, cancellation);
 
     /// <inheritdoc/>
     protected override async Task WorkAsync(HostSchedule schedule, CancellationToken cancellation)
@@ -139,18 +146,14 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
     {
         var (name, (replaced, warnings)) = (cron.Node.Name, cron.Compare(Deployment.Topology, _installed));
         AddHostWarnings(name, warnings);
-        if (replaced.Count == 0)
-        {
-            return;
-        }
-
         var list = string.Join(", ", replaced);
-        if (!RetireCronJob)
+        if (replaced.Count > 0 && !RetireCronJob)
         {
             AddHostWarnings(name, $"{name}: these cron jobs duplicate the schedule: {list}. "
                 + "Install-DrSchedule -RetireCronJob turns these lines off, and keeps a copy.");
         }
-        else if (AskToChange(name, $"Retire {list}, with a copy in {HostCron.Copies}") is { } permit)
+        else if (replaced.Count > 0
+            && AskToChange(name, $"Retire {list}, with a copy in {HostCron.Copies}") is { } permit)
         {
             await cron.RetireAsync(replaced, permit, cancellation);
             SayArchiveIsOutdated();

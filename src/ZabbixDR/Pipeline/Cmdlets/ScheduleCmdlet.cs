@@ -1,7 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine;
-using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Schedules;
 using ZabbixDR.Pipeline.Parameters;
@@ -73,8 +72,7 @@ public abstract class ScheduleCmdlet : NodesCmdlet
         }
 
         WriteHostWarnings();
-        var nodes = from one in prepared where one.Schedule is { InstallsRetention: true } select one.Schedule!.Node;
-        if (!await RecordRetentionAsync(nodes, IsRecordedWithJobs, force: false, cancellation))
+        if (!await ConfirmAsync([.. prepared.Select(one => one.Schedule).OfType<HostSchedule>()], cancellation))
         {
             return;
         }
@@ -92,22 +90,15 @@ public abstract class ScheduleCmdlet : NodesCmdlet
         }
 
         await FinishAsync(hosts, cancellation);
-
-        // Only Install-PgBackRestConfiguration gives the retention back to pgBackRest.
-        bool IsRecordedWithJobs(RecordRetention work)
-        {
-            if (!work.Repository.KeepsBackups)
-            {
-                SayLast(work.StillKeeping);
-            }
-
-            return work.Repository.KeepsBackups;
-        }
     }
 
     /// <summary>Returns the schedule to work on. Runs for all hosts before the first one is changed.</summary>
     protected virtual Task<HostSchedule> PrepareAsync(HostSchedule schedule, CancellationToken cancellation) =>
         Task.FromResult(schedule);
+
+    /// <summary>Asks what concerns all hosts, before the first one is changed. False ends the command.</summary>
+    protected virtual Task<bool> ConfirmAsync(IReadOnlyList<HostSchedule> schedules, CancellationToken cancellation) =>
+        Task.FromResult(true);
 
     /// <summary>Holds warnings back for <see cref="WriteHostWarnings"/>, since other hosts may have the same.</summary>
     protected void AddHostWarnings(string host, params IEnumerable<string> warnings) =>

@@ -86,19 +86,6 @@ public sealed class KeepingSettingsTests
     }
 
     [Fact]
-    public void Giving_the_retention_back_names_the_kept_sets_that_go_now_and_later()
-    {
-        var plan = Make(WithKeep(), "F2026-12-01=forever F2027-01-01 F2027-01-08=forever F2027-01-15").Plan();
-
-        Assert.EndsWith(
-            "keeps only 2 full backups. The next backup deletes the kept backups 20261201-000000F. "
-            + "These are deleted once they are past the retention: 20270108-000000F",
-            GuardChange.Describe(plan, new(2, null, null)),
-            StringComparison.Ordinal);
-        Assert.Equal("", GuardChange.Describe(Make(WithKeep(), "F2027-01-01").Plan(), new(2, null, null)));
-    }
-
-    [Fact]
     public void A_stalled_expiry_is_shown_by_a_set_that_will_be_removed()
     {
         var sets = Make(WithKeep(), "F2026-12-01=forever F2027-01-01 F2027-01-08 F2027-01-15 D2027-01-16").Read();

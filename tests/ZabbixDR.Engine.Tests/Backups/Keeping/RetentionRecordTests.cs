@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.Checks.Readiness.Backups;
+using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Keeping;
 using static ZabbixDR.Engine.Tests.Backups.Keeping.ExpiryCaseTests;
 using static ZabbixDR.Engine.Tests.Backups.Keeping.ModelRepository;
@@ -91,7 +92,8 @@ public sealed class RetentionRecordTests : IDisposable
         var repository = Make(s_yearly with { RetentionWeekly = 1 }, Years);
         repository.Settings = s_yearly with { RetentionYearly = 2 };
 
-        var losses = RecordRetention.Losses(repository.Settings, repository.Plan(), repository.Now);
+        RetentionInFile[] files = [new(Retention.Guard, Retention.Guard)];
+        var change = new RetentionChange(repository.Settings, files, (repository.Read(), null), repository.Now);
 
         Assert.Equal(
             [
@@ -101,7 +103,7 @@ public sealed class RetentionRecordTests : IDisposable
                 "keeps only until 2029-01-01 00:00:00Z: 20270103-000000F",
                 "removes later: 20270110-000000F",
             ],
-            losses.Select(line => line.Text.Split(" (now kept until ")[0]));
+            change.Text.Split("\n  ").Skip(1).Select(line => line.Split(" (now kept until ")[0]));
     }
 
     [Fact]

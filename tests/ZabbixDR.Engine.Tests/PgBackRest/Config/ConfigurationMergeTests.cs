@@ -148,12 +148,23 @@ public sealed class ConfigurationMergeTests
     }
 
     [Fact]
-    public void A_change_of_the_unit_is_a_warning_and_no_removal()
+    public void A_change_of_the_unit_is_no_removal()
     {
         var losses = new ConfigurationLosses(ConfigurationText.Parse(ByTime), Merge(ByTime, s_four), "main");
 
         Assert.Empty(losses.Removed(Entries(s_four)));
-        Assert.Contains("4 full backups instead of 30 days", losses.OfRetention(1).Single(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("[global]\nrepo2-path=/two\n[main]\npg1-path=/data\n", 1)]
+    [InlineData("[other]\nrepo2-path=/two\n[main]\npg1-path=/data\n", 0)]
+    [InlineData("[global]\nrepo2-path=/two\n", 0)]
+    public void A_repository_that_a_configured_stanza_loses_is_named(string host, int count)
+    {
+        var whole = ConfigurationContent.Whole(Entries(s_plain));
+
+        Assert.Equal(count, new ConfigurationLosses(ConfigurationText.Parse(host), whole, "main").OfRepositories()
+            .Count(loss => loss.StartsWith("repo2 ", StringComparison.Ordinal)));
     }
 
     [Theory]
