@@ -18,9 +18,6 @@ public sealed class InitializationStep
     /// <summary>The name of the cmdlet.</summary>
     public string Command => _call.Name;
 
-    /// <summary>Whether it can change the recorded retention, which a new host cannot read when it plans.</summary>
-    public bool RecordsRetention => Command is RepairCmdlets.InstallConfiguration or "Install-DrSchedule";
-
     /// <summary>Its arguments, by parameter.</summary>
     public Dictionary<string, object> Parameters =>
         _call.Arguments.ToDictionary(one => one.Parameter!, one => one.Value);

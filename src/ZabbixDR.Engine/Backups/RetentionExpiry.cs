@@ -15,6 +15,9 @@ namespace ZabbixDR.Engine.Backups;
 /// </param>
 internal sealed record RetentionExpiry(IReadOnlyList<string> Sets, string? When, PgBackRestBackup? FirstLeft)
 {
+    /// <summary>Whether the sets are beyond the retention already, so that any backup removes them.</summary>
+    public bool IsDue { get; private init; }
+
     /// <summary>Computes the next expiry.</summary>
     /// <param name="backups">All sets of the repository, oldest first.</param>
     /// <param name="retention">The repository's retention.</param>
@@ -44,7 +47,7 @@ internal sealed record RetentionExpiry(IReadOnlyList<string> Sets, string? When,
         // A recovery's backup expires nothing, so sets can be due already.
         if (asked.Except(retained).Any(set => !set.IsKept || (!set.IsPastRetention && fulls.Contains(set))))
         {
-            return Of(retained, $"with the next backup: {Rules(retention)}");
+            return Of(retained, $"with the next backup: {Rules(retention)}") with { IsDue = true };
         }
 
         retained = Retained(coming: 1);

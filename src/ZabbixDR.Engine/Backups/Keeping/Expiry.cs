@@ -55,10 +55,8 @@ internal sealed record Expiry(ExpireRequest Request, ExpireReport Report, Expiry
             .Where(one => one.Number == (request.Repository ?? one.Number)).ToList();
         foreach (var repository in request.Label is null ? repositories : [])
         {
-            if (RetentionRecord.Exceeding(repository, sets) is { } recorded)
-            {
-                throw KeepErrors.RetentionOutdated(node.Name, repository, recorded);
-            }
+            await RetentionChange.RequireInstalledAsync(deployment, node, repository, sets, cancellation)
+                .ConfigureAwait(false);
         }
 
         var needsOwnLimits = repositories.Exists(one => one.KeepsBackups) || sets.Any(IsKeptHere)

@@ -16,8 +16,9 @@ namespace ZabbixDR.Commands.Setup;
 /// The keys are random, and are stored in the folder secrets beside the topology file.</para>
 /// <para>The archives and an empty repository are encrypted, unless the topology has allowUnencrypted. That repository
 /// keeps 4 full backups unless the topology has a retention. A repository in use keeps its backups and its passphrase.
-/// Steps that are already done are skipped, so after a failure you can correct the cause and run the command again. It
-/// asks once more before it shortens the retention of kept backups.</para>
+/// Steps that are already done are skipped, so after a failure you can correct the cause and run the command again. A
+/// step asks once more before it shortens the retention, or the time that existing backups cover. -Confirm:$false does
+/// not answer that: without an answer, the retention stays and the schedule is not installed.</para>
 /// </remarks>
 /// <example>
 /// <code>Initialize-DrDeployment nas:/export/backup -RepositorySite external</code>
@@ -96,7 +97,6 @@ public sealed class InitializeDrDeploymentCommand : DeploymentCmdlet
             var total = _steps + plan.Steps.Count;
             foreach (var step in plan.Steps)
             {
-                await ShortenRetentionBeforeAsync(step, cancellation);
                 Run(step, total, cancellation);
             }
         }
