@@ -56,7 +56,7 @@ public sealed class AlertTests(LabFixture fixture)
             await Lab.ExecAsync(Management, "sh", "-c", $"systemctl stop {Units} heartbeat; systemctl reset-failed");
             await Lab.ExecAsync(Management, "umount", "/proc/uptime");
             await OnServersAsync("start");
-            await _management.RunAsync("Uninstall-DrSchedule");
+            await _management.RunAsync("Uninstall-DrSchedule -Confirm:$false");
             await _management.RemoveAsync();
             await _host.RemoveAsync();
             await Lab.WaitHealthyAsync();

@@ -21,7 +21,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        Run("Uninstall-DrSchedule pg-site*");
+        Run("Uninstall-DrSchedule pg-site* -Confirm:$false");
         Assert.Equal(["", ""], await Task.WhenAll(s_servers.Select(LeftAsync)));
     }
 
@@ -145,7 +145,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
     {
         Run("Install-DrSchedule pg-site*");
 
-        Run("Get-DrSchedule pg-siteA | Where-Object Job -eq Verify | Uninstall-DrSchedule");
+        Run("Get-DrSchedule pg-siteA | Where-Object Job -eq Verify | Uninstall-DrSchedule -Confirm:$false");
 
         Assert.Equal(DrScheduleState.Missing, Job("pg-siteA", DrScheduledJob.Verify).State);
         Assert.Equal(DrScheduleState.Installed, Job("pg-siteA").State);
@@ -154,7 +154,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
         Run("Get-DrSchedule pg-site* | Where-Object State -eq Missing | Install-DrSchedule");
         Assert.Equal(DrScheduleState.Installed, Job("pg-siteA", DrScheduledJob.Verify).State);
 
-        Run("Get-DrSchedule pg-siteA | Uninstall-DrSchedule");
+        Run("Get-DrSchedule pg-siteA | Uninstall-DrSchedule -Confirm:$false");
         Assert.Equal("", await LeftAsync("pg-siteA"));
     }
 
@@ -172,7 +172,10 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
             + $"umask 077; echo 'sudo -u postgres {Job} --type=$1 backup' >/usr/local/bin/old");
         try
         {
-            var warnings = Run($"Install-DrSchedule {Host}").Warnings;
+            // The old job takes fewer full backups than the schedule, so the retention covers more time with it.
+            var refusal = fixture.Session.Run($"Install-DrSchedule {Host}").SingleError;
+            Assert.StartsWith("BackupLossUnconfirmed,", refusal.FullyQualifiedErrorId, StringComparison.Ordinal);
+            var warnings = Run($"Install-DrSchedule {Host} -Confirm:$false").Warnings;
             Run($"Install-DrSchedule {Host} -RetireCronJob -WhatIf");
             Assert.Contains(warnings, text => text.Contains("/etc/cron.d/old line 1", StringComparison.Ordinal));
             Assert.Equal(Old + Own, await ShellAsync(Show));
@@ -263,7 +266,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
         try
         {
             await test();
-            await _management.RunAsync($"Uninstall-DrSchedule {Here}");
+            await _management.RunAsync($"Uninstall-DrSchedule {Here} -Confirm:$false");
         }
         finally
         {

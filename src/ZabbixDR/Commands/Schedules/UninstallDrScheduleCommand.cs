@@ -6,10 +6,11 @@ namespace ZabbixDR.Commands.Schedules;
 
 /// <summary>Removes the scheduled jobs that Install-DrSchedule installed.</summary>
 /// <remarks>
-/// It removes their files and timers, and the records of their last runs. Backups, snapshots and archives stay. A job
-/// that is running now continues. To stop a single job permanently, set its time to never in the schedule section of
-/// the topology, and run Install-DrSchedule. If a repository keeps backups beyond the retention, these jobs apply its
-/// retention, and a warning says how to hand retention back to pgBackRest.
+/// It prompts for each host, because no backup is taken without the jobs. It removes their files and timers, and the
+/// records of their last runs. Backups, snapshots and archives stay. A job that is running now continues. To stop a
+/// single job permanently, set its time to never in the schedule section of the topology, and run Install-DrSchedule.
+/// If a repository keeps backups beyond the retention, these jobs apply its retention, and a warning says how to hand
+/// retention back to pgBackRest.
 /// </remarks>
 /// <example>
 /// <code>Uninstall-DrSchedule</code>
@@ -27,7 +28,7 @@ namespace ZabbixDR.Commands.Schedules;
 /// <seealso cref="InstallDrScheduleCommand"/>
 [Cmdlet(
     VerbsLifecycle.Uninstall, "DrSchedule",
-    SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium, DefaultParameterSetName = "Node")]
+    SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = "Node")]
 public sealed class UninstallDrScheduleCommand : ScheduleCmdlet
 {
     /// <inheritdoc/>
