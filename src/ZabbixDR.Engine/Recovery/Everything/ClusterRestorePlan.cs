@@ -182,7 +182,8 @@ public static class ClusterRestorePlan
                 .. facts.Units.Select(one => HostFilesPlan.Fence(topology, one.Node, one.Unit, run)),
             ]),
             .. PlanSteps.InParallel([
-                .. deployment.Nodes.All.Select(node => GuardKeptBackups.Plan(topology, node, facts.Path.Use.KeptIn)),
+                .. deployment.Nodes.All.Select(node => GuardKeptBackups.Plan(
+                    topology, node, new([], [.. facts.Outgrown[node.Name]]), facts.Path.Use.KeptIn)),
                 .. facts.SystemSettings.Select(host => ApplySystemSettings.OnNewHost(host.Node, host.Settings, run)),
                 .. facts.Members.SelectMany(DataOnNewHost.MoveAside),
                 .. Start(node => !node.Definition.Roles.Contains(NodeRole.Postgres)),

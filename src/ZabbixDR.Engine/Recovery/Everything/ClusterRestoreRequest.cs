@@ -78,7 +78,7 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
 
     // The first run has edited the files, but its advice is off the screen by now.
     internal override IEnumerable<string> ToDo(DrPlan plan) =>
-        AsOf is null || plan.First<GuardKeptBackups>() is null
+        AsOf is null || plan.First<GuardKeptBackups>() is not GuardKeptBackups { Repositories.Count: > 0 }
             ? RebuildNotices.AfterMove(plan)
             : RebuildNotices.AfterMove(plan).Append(
                 $"The restored jobs may be older than the settings that keep backups. {GuardKeptBackups.Renewal}");

@@ -73,6 +73,9 @@ internal sealed record ClusterToRestore(
 
     public IReadOnlyList<CronPause> Crons { get; init; } = [];
 
+    /// <summary>For each node, the repositories that have more sets than its restored retention allows.</summary>
+    public ILookup<string, int> Outgrown { get; init; } = Array.Empty<int>().ToLookup(_ => "");
+
     /// <summary>
     /// The firewalls and the kernel settings. The first run has applied the latter with the systems' other settings.
     /// This one repeats that, so that its waits can name a failure.
@@ -153,6 +156,7 @@ internal sealed record ClusterToRestore(
             ],
             Services = [.. hosts.Select(host => (host.Node, CronPause.Without(host.Cron, host.Services)))],
             Crons = [.. hosts.Select(host => host.Cron).OfType<CronPause>()],
+            Outgrown = await RestoredRetention.FindOutgrownAsync(deployment, cancellation).ConfigureAwait(false),
             SystemSettings = [.. hosts.Select(host => (host.Node, SettingsOf(host)))],
             Layouts = [.. hosts.Select(host => (host.Node, host.Layout.Expected))],
             Move = hosts.First(host => host.Node.Name == target.Node.Name).Move,

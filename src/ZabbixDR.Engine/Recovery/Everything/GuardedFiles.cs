@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 
@@ -15,18 +14,10 @@ internal static class GuardedFiles
     public static async Task<ArchivedNode> KeepAsync(
         DeploymentSession deployment, ArchivedNode archived, NewHost host, CancellationToken cancellation)
     {
-        if (GuardKeptBackups.Plan(deployment.Topology, host.Node) is not { } guard)
-        {
-            return archived;
-        }
-
         var restored = new RestoredFiles(deployment.Configuration, archived, host.Node);
-        var files = host.Paths.PgBackRestConfigFiles;
-        var sources = await PgBackRestSources.ReadAsync(
-            files,
-            path => restored.ReadAsync(path, cancellation),
-            files[0] == PgBackRestSources.DefaultFile ? ListAsync : null).ConfigureAwait(false);
-        foreach (var (path, text) in RetentionEdits.Of(sources, deployment.PgBackRest.Stanza, guard.Repositories))
+        var retention = await RestoredRetention.ReadAsync(deployment, host.Node, archived, cancellation)
+            .ConfigureAwait(false);
+        foreach (var (path, text) in retention.Edits)
         {
             // The step that replaces addresses expects the archived file.
             if (archived.Move.Edits.All(edit => edit.Path != restored.Resolve(path))
@@ -37,8 +28,5 @@ internal static class GuardedFiles
         }
 
         return archived;
-
-        async Task<IReadOnlyList<string>> ListAsync() =>
-            await restored.ListAsync(PgBackRestSources.Folder, cancellation).ConfigureAwait(false) ?? [];
     }
 }

@@ -140,7 +140,8 @@ public static class HostFilesPlan
 
             // 2. Put them in place, and stop what the packages have started. With its configuration and without data,
             //    Patroni would create a new, empty database. A fence that was set before would be moved aside with the
-            //    old files. Then replace the addresses that have changed, and protect the kept backups.
+            //    old files. Then replace the addresses that have changed, and raise an outdated retention. The
+            //    second run compares it with the sets, which cannot be read yet.
             // 3. Apply the system's settings, and start the mounts and timers of the old hosts. The repository may be
             //    on such a mount, or need a restored CA. The firewall follows in the second run.
             .. PlanSteps.InParallel([
@@ -149,7 +150,8 @@ public static class HostFilesPlan
                 .. hosts.SelectMany(
                     host => host.Host.Units, (host, unit) => Fence(topology, host.Host.Node, unit, run)),
                 .. hosts.Select(host => ReplaceAddresses.Plan(host.Host.Node, host.Host.Move, run)),
-                .. files.Select(node => GuardKeptBackups.Plan(topology, node.Node)),
+                .. files.Select(node =>
+                    GuardKeptBackups.Plan(topology, node.Node, node.Retention with { Unproven = [] })),
                 .. files.Select(node => ApplySystemSettings.OnNewHost(node.Node, SystemSetting.Of(node.Paths), run)),
                 .. hosts.Where(host => host.OwnUnits.Count > 0)
                     .Select(host => EnableUnits.Plan("own-units", host.Host.Node, host.OwnUnits)),

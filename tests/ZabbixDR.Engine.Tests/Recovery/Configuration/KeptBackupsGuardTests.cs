@@ -1,6 +1,9 @@
+using System.Text.Json;
+using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.Recovery.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
+using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Configuration;
@@ -18,7 +21,7 @@ public sealed class KeptBackupsGuardTests
             "# mine\n[global]\nrepo1-retention-full=30\nrepo1-retention-full-type=time\nrepo2-retention-full=2\n",
             [(Included, "[zabbix:expire]\nrepo1-retention-diff=3\n[other]\nrepo1-retention-diff=4\n")]);
 
-        var edits = RetentionEdits.Of(sources, "zabbix", [1]);
+        var edits = RetentionEdits.Of(sources, "zabbix", [RetentionFloor.OfAllSets(1)]);
 
         Assert.Equal(
             [
@@ -27,7 +30,7 @@ public sealed class KeptBackupsGuardTests
                 (Included, "[zabbix:expire]\nrepo1-retention-diff=9999999\n[other]\nrepo1-retention-diff=4\n"),
             ],
             edits);
-        Assert.Empty(RetentionEdits.Of(new(Main, edits[0].Text, [edits[1]]), "zabbix", [1]));
+        Assert.Empty(RetentionEdits.Of(new(Main, edits[0].Text, [edits[1]]), "zabbix", [RetentionFloor.OfAllSets(1)]));
     }
 
     [Theory]
@@ -40,7 +43,7 @@ public sealed class KeptBackupsGuardTests
     {
         var node = new SimulatedDeployment(0).Session.Nodes.Get("pg-a");
 
-        var step = GuardKeptBackups.Plan(Topology(keep), node, hasKeptSets ? [1] : []);
+        var step = GuardKeptBackups.Plan(Topology(keep), node, RestoredRetention.None, hasKeptSets ? [1] : []);
 
         Assert.Equal(isGuarded, step is not null);
         var toDo = step?.ToDo().Single().Text ?? "";
@@ -58,6 +61,42 @@ public sealed class KeptBackupsGuardTests
         var steps = ConfigurationRestorePlan.Steps(Topology(keep: true), "run", [files], applies: false);
 
         Assert.Equal(guards, steps.SkipWhile(step => step is not PutFilesInPlace).OfType<GuardKeptBackups>().Count());
+    }
+
+    [Theory]
+    [InlineData("full=4", 12, null, "full=12")]
+    [InlineData("full=4", 4, "full=12", "full=12")]
+    [InlineData("full=4 diff=2", null, "full=4", "full=4 diff=9999999")]
+    [InlineData("full=4", 4, "", "full=9999999")]
+    [InlineData("full=7 full-type=time", null, "full=30 full-type=time", "full=30 full-type=time")]
+    [InlineData("full=7 full-type=time", 12, null, "full=9999999 full-type=count")]
+    [InlineData("full=4 archive=1", 4, "full=4", "full=4")]
+    [InlineData("full=4 diff=2 archive=1", 4, null, null)]
+    [InlineData("full=4 diff=2 archive=1", null, "full=4 diff=2 archive=1", null)]
+    [InlineData("full=12", 4, "full=4", null)]
+    public void A_restored_retention_is_raised_to_that_of_the_topology_and_of_the_nodes(
+        string restored, int? stated, string? onOtherNode, string? raised)
+    {
+        var topology = Topology(keep: null);
+        topology = topology with
+        {
+            PgBackRest = topology.PgBackRest! with { RetentionFull = stated, RetentionDiff = null },
+        };
+        var (node, stanza) = (new SimulatedDeployment(0).Session.Nodes.Get("pg-a"), topology.PgBackRest.Stanza);
+        string File(string limits) => $"[{stanza}]\npg1-path=/data\n" + string.Concat(
+            limits.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(limit => $"repo1-retention-{limit}\n"));
+        var sources = new PgBackRestSources(Main, File(restored), []);
+        NodeRetention[] present =
+            onOtherNode is null ? [] : [new("pg-b", stanza, ConfigurationText.Parse(File(onOtherNode)), [])];
+
+        var retention = RestoredRetention.Of(topology, node.Definition, sources, present);
+        var step = GuardKeptBackups.Plan(topology, node, retention);
+        var stored = JsonSerializer.Deserialize<DrPlanStep>(
+            JsonSerializer.Serialize<DrPlanStep?>(step, RunJson.Line), RunJson.Line) as GuardKeptBackups;
+
+        var edits = RetentionEdits.Of(sources, stanza, stored?.Floors ?? []);
+        Assert.Equal(raised is null ? [] : [(Main, File(raised))], edits);
+        Assert.Equal(onOtherNode is null ? [1] : null, stored?.Unproven);
     }
 
     private static DrTopology Topology(bool? keep) =>

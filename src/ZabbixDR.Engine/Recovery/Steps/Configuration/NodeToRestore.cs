@@ -40,6 +40,9 @@ internal sealed record NodeToRestore(
     /// <summary>The folders as a step stores them.</summary>
     public IReadOnlyList<FolderToRestore> StoredFolders => [.. Folders.Select(folder => folder.Abridged(Entries))];
 
+    /// <summary>Whether pgBackRest's files among them would cost backups.</summary>
+    public RestoredRetention Retention { get; init; } = RestoredRetention.None;
+
     /// <summary>Whether the whole host is rebuilt.</summary>
     public bool IsRebuilt { get; init; }
 
@@ -125,7 +128,23 @@ internal sealed record NodeToRestore(
             Stopped = [.. services.Except(running).Select(service => service.Unit)],
             Needed = needed,
             Entries = archived.Files.AllEntries(),
+            Retention = await ReadRetentionAsync(deployment, node, archived, restored, cancellation)
+                .ConfigureAwait(false),
         };
+    }
+
+    private static Task<RestoredRetention> ReadRetentionAsync(
+        DeploymentSession deployment, INode node, ArchivedNode archived, List<ManifestEntry> restored,
+        CancellationToken cancellation)
+    {
+        bool IsOfPgBackRest(ManifestEntry entry) =>
+            entry.Sha256 is not null && RestoredRetention.Concerns(deployment.Topology, entry.Path);
+        var staying = archived.Files.Entries.Where(IsOfPgBackRest).Select(entry => entry.Path)
+            .Except(restored.Select(entry => entry.Path));
+        var after = archived with { Kept = [.. archived.Kept, .. staying] };
+        return restored.Exists(entry => RestoredRetention.Concerns(deployment.Topology, entry.Path))
+            ? RestoredRetention.ReadAsync(deployment, node, after, cancellation)
+            : Task.FromResult(RestoredRetention.None);
     }
 
     private static async Task<Dictionary<string, ManifestEntry>> ReadLiveAsync(

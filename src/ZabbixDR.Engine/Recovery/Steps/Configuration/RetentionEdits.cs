@@ -2,29 +2,26 @@ using ZabbixDR.Engine.PgBackRest.Config;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 
-/// <summary>Edits pgBackRest's files so that it removes no set of some repositories. All else stays.</summary>
+/// <summary>Edits pgBackRest's files so that they keep at least as much as some retentions. All else stays.</summary>
 internal static class RetentionEdits
 {
-    private static readonly string[] s_commands = ["backup", "expire"];
-
-    public static (string Name, string Value)[] OptionsOf(int repository) =>
+    public static (string Name, string Value)[] OptionsOf(int repository, Retention retention) =>
     [
-        ($"repo{repository}-retention-full", $"{Retention.Guard.Full}"),
-        ($"repo{repository}-retention-full-type", "count"),
-        ($"repo{repository}-retention-diff", $"{Retention.Guard.Diff}"),
+        ($"repo{repository}-retention-full", $"{retention.Full ?? retention.Days ?? Retention.Unlimited}"),
+        ($"repo{repository}-retention-full-type", retention.Days is null ? "count" : "time"),
+        ($"repo{repository}-retention-diff", $"{retention.Diff ?? Retention.Unlimited}"),
     ];
 
     /// <summary>The files that must change, with their new texts.</summary>
     public static IReadOnlyList<(string Path, string Text)> Of(
-        PgBackRestSources sources, string stanza, IEnumerable<int> repositories)
+        PgBackRestSources sources, string stanza, IEnumerable<RetentionFloor> floors)
     {
         var whole = ConfigurationText.Parse(sources.Whole ?? "");
-        var options = repositories
-            .Where(number => s_commands.Any(command => Retention.In(whole, stanza, number, command).RemovesSets))
-            .SelectMany(OptionsOf);
         var limits = (
-            from option in options
-            from command in s_commands
+            from own in floors.GroupBy(floor => floor.Repository)
+            from command in Retention.Commands
+            let found = Retention.In(whole, stanza, own.Key, command)
+            from option in Changes(own.Key, found, RetentionFloor.Raise(found, own.Key, own))
             let section = whole.SectionInEffect(stanza, command, option.Name)
             where section is not null
             select (Section: section, option.Name, option.Value)).ToList();
@@ -34,10 +31,30 @@ internal static class RetentionEdits
             // pgBackRest refuses an option that is set in two files, so each one changes where it is.
             var text = ConfigurationText.Parse(old);
             var own = limits.FindAll(limit => text.Find(limit.Section, limit.Name) is not null);
-            own.ForEach(limit => text.Set(limit.Section, limit.Name, limit.Value));
+            foreach (var (section, name, value) in own)
+            {
+                if (value is null)
+                {
+                    text.Remove(section, name);
+                }
+                else
+                {
+                    text.Set(section, name, value);
+                }
+            }
+
             edits.AddRange(own.Count > 0 ? [(path, $"{text}")] : []);
         }
 
         return edits;
+    }
+
+    // Without a retention of its own, the WAL stays as long as its backups.
+    private static IEnumerable<(string Name, string? Value)> Changes(int repository, Retention found, Retention raised)
+    {
+        string[] ofWal = found.Archive == raised.Archive ? [] : ["archive", "archive-type"];
+        return OptionsOf(repository, raised).Except(OptionsOf(repository, found))
+            .Select(option => (option.Name, (string?)option.Value))
+            .Concat(ofWal.Select(name => ($"repo{repository}-retention-{name}", (string?)null)));
     }
 }
