@@ -79,6 +79,8 @@ public sealed class SnapshotStore(DeploymentSession deployment, string directory
         INode node, string folder, bool verify, CancellationToken cancellation) =>
         SnapshotsOnNode.ListAsync(node, folder, verify, _members, cancellation);
 
+    private protected override KeepDaysRecord Record => new(directory, deployment.Topology.Name, "snapshots");
+
     private protected override IReadOnlyList<IRepositoryPlace> Repositories { get; } =
         deployment.Configuration.Repositories();
 

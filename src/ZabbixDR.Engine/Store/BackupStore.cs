@@ -153,15 +153,46 @@ public abstract class BackupStore<T>(NodeSet nodes, IReadOnlyList<string> copies
         }
     }
 
-    /// <summary>Removes the files that are older than keepDays of the topology, in every place.</summary>
-    public async Task<(IReadOnlyList<T> Removed, IReadOnlyList<DrException> Failures)> ExpireAsync(
-        ChangePermit permit, CancellationToken cancellation)
+    /// <summary>
+    /// Says which files a shorter keepDays than that of the last expiry removes; null if it is not shorter.
+    /// </summary>
+    public async Task<string?> DescribeShorteningAsync(CancellationToken cancellation)
     {
-        if (keepDays is not { } days)
+        var recorded = Record.Longer(keepDays);
+        if (keepDays is not { } days || recorded == days)
         {
-            return ([], []);
+            return null;
         }
 
+        var chosen = await ChooseAsync(asked: null, Clock.Now - TimeSpan.FromDays(days), keepLast: null, cancellation)
+            .ConfigureAwait(false);
+        var lines = chosen.Removable.Select(file => $"removes {StoredBackups.LocationOf(file)}")
+            .DefaultIfEmpty($"no {Noun} is removed now, but later ones go sooner");
+        return $"Shorten keepDays of the {Noun}s from {(recorded is null ? "unlimited" : $"{recorded}")} to {days}:"
+            + string.Concat(lines.Select(line => $"\n  {line}"));
+    }
+
+    /// <summary>Removes the files that are older than keepDays, in every place.</summary>
+    /// <param name="permit">The user's consent.</param>
+    /// <param name="shortens">Whether the topology's keepDays applies even if the last expiry had a longer one.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    public async Task<(IReadOnlyList<T> Removed, IReadOnlyList<DrException> Failures)> ExpireAsync(
+        ChangePermit permit, bool shortens, CancellationToken cancellation)
+    {
+        var longest = shortens ? keepDays : Record.Longer(keepDays);
+        var (removed, failures) = longest is { } days
+            ? await RemoveOlderAsync(days, permit, cancellation).ConfigureAwait(false)
+            : ([], []);
+
+        // A full disk must not stop the expiry, so the record comes last.
+        return longest == keepDays && Record.Write(keepDays) is { } failure
+            ? (removed, [.. failures, failure])
+            : (removed, failures);
+    }
+
+    private async Task<(IReadOnlyList<T> Removed, IReadOnlyList<DrException> Failures)> RemoveOlderAsync(
+        int days, ChangePermit permit, CancellationToken cancellation)
+    {
         // Verification reads whole files, so it runs only if one is old enough.
         var before = Clock.Now - TimeSpan.FromDays(days);
         var (listed, unread) = await ListAsync(verify: false, cancellation).ConfigureAwait(false);
@@ -209,6 +240,8 @@ public abstract class BackupStore<T>(NodeSet nodes, IReadOnlyList<string> copies
 
         return failures;
     }
+
+    private protected abstract KeepDaysRecord Record { get; }
 
     private protected abstract IReadOnlyList<IRepositoryPlace> Repositories { get; }
 

@@ -113,7 +113,7 @@ public sealed class FirstReleaseTests
 
         var newest = await archives.FindNewestAsync(made.Target, CancellationToken.None);
         await BackUpConfiguration.RunAsync(archives, made.Target, false, 1, null, CancellationToken.None);
-        await new ArchiveStore(archives, made.Target).ExpireAsync(s_permit, CancellationToken.None);
+        await new ArchiveStore(archives, made.Target).ExpireAsync(s_permit, shortens: false, CancellationToken.None);
 
         Assert.Equal(isOwn ? old : null, newest?.Path);
         Assert.Equal((!isOwn, true), (File.Exists(old), File.Exists(damaged)));

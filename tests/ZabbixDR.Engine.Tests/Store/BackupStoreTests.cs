@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Etcd.Snapshots;
@@ -31,12 +32,41 @@ public sealed class BackupStoreTests
         await using var nodes = new NodeSet(topology, node => new UnseenNode(node));
         var store = new ArchiveStore(new ConfigurationArchives(topology, nodes, new SecretReader(null)), here.Folder);
 
-        var (_, alone) = await store.ExpireAsync(s_permit, default);
+        var (_, alone) = await store.ExpireAsync(s_permit, shortens: false, default);
         var copies = await store.CopyAsync(here.Write("archive", "x"), "", s_permit, default);
-        var (_, afterCopy) = await store.ExpireAsync(s_permit, default);
+        var (_, afterCopy) = await store.ExpireAsync(s_permit, shortens: false, default);
 
         Assert.Equal("pg-a", Assert.Single(alone).Node);
         Assert.Equal("pg-a", Assert.Single(copies).Failure?.Node);
         Assert.Empty(afterCopy);
+    }
+
+    [Theory]
+    [InlineData(90, "from 90 to 7")]
+    [InlineData(null, "from unlimited to 7")]
+    public async Task A_shorter_keepDays_than_that_of_the_last_expiry_applies_only_with_consent(int? old, string change)
+    {
+        await using var here = new LocalConfiguration();
+        here.Write("etc/a.conf", "a");
+        var made = await here.BackUpAsync();
+        var folder = Path.GetDirectoryName(made)!;
+        var name = Regex.Replace(Path.GetFileName(made), @"\d{8}T", $"{DateTime.UtcNow.AddDays(-30):yyyyMMdd}T");
+        var older = Path.Combine(folder, name);
+        File.Copy(made, older);
+        await using var nodes = new NodeSet(here.Topology, node => new UnseenNode(node));
+        ArchiveStore StoreWith(int? days)
+        {
+            var topology = here.Topology with { Configuration = here.Topology.Configuration! with { KeepDays = days } };
+            return new(new ConfigurationArchives(topology, nodes, new SecretReader(null)), folder);
+        }
+
+        Assert.Null(await StoreWith(old).DescribeShorteningAsync(default));
+        await StoreWith(old).ExpireAsync(s_permit, shortens: false, default);
+
+        Assert.Empty((await StoreWith(7).ExpireAsync(s_permit, shortens: false, default)).Removed);
+        Assert.EndsWith($"{change}:\n  removes {older}", await StoreWith(7).DescribeShorteningAsync(default));
+        await StoreWith(7).ExpireAsync(s_permit, shortens: true, default);
+        Assert.False(File.Exists(older));
+        Assert.Null(await StoreWith(7).DescribeShorteningAsync(default));
     }
 }

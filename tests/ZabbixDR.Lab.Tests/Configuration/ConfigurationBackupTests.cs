@@ -426,7 +426,9 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
 
             Assert.Equal([Path.GetFileName(next.Path)], await KeptOnAsync(s_places[0]));
             Assert.Equal([name, Path.GetFileName(next.Path)], await KeptOnAsync(s_places[1]));
-            Assert.Equal([first.Path, next.Path], _folder.EnumerateFiles().Select(file => file.FullName).Order());
+            Assert.Equal(
+                [Path.Combine(_folder.FullName, ".zabbixdr-keep-days-archives-lab"), first.Path, next.Path],
+                _folder.EnumerateFiles().Select(file => file.FullName).Order(StringComparer.Ordinal));
         }
         finally
         {

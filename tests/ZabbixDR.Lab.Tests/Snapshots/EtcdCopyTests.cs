@@ -146,7 +146,7 @@ public sealed class EtcdCopyTests : IAsyncLifetime
         Assert.Contains(
             _fixture.Session.Shown,
             line => line.Contains($"{good.Copies[1].Path} on etcd-2", StringComparison.Ordinal));
-        Assert.Empty(Directory.GetFileSystemEntries(_folder));
+        Assert.Empty(Here());
 
         await HoldLockAsync();
         try
@@ -155,7 +155,7 @@ public sealed class EtcdCopyTests : IAsyncLifetime
                 "Get-EtcdSnapshot -Topology $t | Where-Object { $_.Node -eq 'etcd-2' -and $_.Path -eq "
                     + $"'{good.Copies[1].Path}' }} | Restore-EtcdSnapshot -Confirm:$false").SingleError;
             Assert.StartsWith("LockHeld,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
-            Assert.Equal([good.Path], Directory.GetFileSystemEntries(_folder));
+            Assert.Equal([good.Path], Here());
             Assert.StartsWith(
                 Convert.ToHexStringLower(SHA256.HashData(await File.ReadAllBytesAsync(good.Path))),
                 (await _fixture.Lab.ExecCheckedAsync("etcd-2", "sha256sum", good.Copies[1].Path)).Output,
@@ -236,7 +236,7 @@ public sealed class EtcdCopyTests : IAsyncLifetime
         Assert.Equal("pg-siteA", run.SingleError.TargetObject);
         Assert.Contains($"etcd-2:{Kept}/{old[1]} stays", Assert.Single(run.Warnings), StringComparison.Ordinal);
         Assert.Equal(3, run.As<EtcdSnapshotFile>().Count);
-        Assert.Equal([snapshot.Path], Directory.GetFiles(_folder));
+        Assert.Equal([snapshot.Path], Here());
         Assert.Equal(old.Skip(1).Append(newest), await KeptOnAsync("etcd-2"));
         Assert.Equal(old.Append(newest), await KeptOnAsync("pg-siteA"));
 
@@ -347,4 +347,8 @@ public sealed class EtcdCopyTests : IAsyncLifetime
 
     private async Task SystemctlAsync(string verb, string host) =>
         await _fixture.Lab.ExecCheckedAsync(host, "systemctl", verb, "etcd");
+
+    // Everything in the directory but the record of keepDays.
+    private IEnumerable<string> Here() =>
+        Directory.GetFileSystemEntries(_folder).Except([Path.Combine(_folder, ".zabbixdr-keep-days-snapshots-lab")]);
 }

@@ -27,6 +27,8 @@ public sealed class ArchiveStore(ConfigurationArchives archives, string director
             ? ", or a kept backup needs it"
             : "");
 
+    private protected override KeepDaysRecord Record => new(directory, archives.Topology.Name, "archives");
+
     private protected override IReadOnlyList<IRepositoryPlace> Repositories { get; } = archives.Repositories();
 
     /// <inheritdoc cref="ClearText.RequireNoFirst"/>

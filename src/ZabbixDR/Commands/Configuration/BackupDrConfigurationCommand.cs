@@ -27,7 +27,8 @@ namespace ZabbixDR.Commands.Configuration;
 /// (ConfigurationCopyNotEncrypted), unless the topology has configuration.allowUnencrypted.</para>
 /// <para>It copies the archive to the nodes in configuration.copies, where each copy is verified, and returns them in
 /// Copies. Then it removes archives that are older than configuration.keepDays in all locations, but never the newest
-/// complete one, nor the only one with the main file of a service. With -Directory it removes nothing.</para>
+/// complete one, nor the only one with the main file of a service. With -Directory it removes nothing. If keepDays is
+/// shorter than at the last expiry, it prompts. If nobody can answer, the longer time stays.</para>
 /// <para>If a node no longer has the main configuration file of a service, such as zabbix_server.conf, and an older
 /// archive does, the new archive is Partial. A warning says how to put the file back.</para>
 /// <para>The same applies to a service outside the topology's roles, such as HAProxy, keepalived, a web server or a

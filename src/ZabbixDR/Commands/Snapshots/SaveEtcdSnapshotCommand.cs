@@ -18,7 +18,8 @@ namespace ZabbixDR.Commands.Snapshots;
 /// Copies shows which ones are verified.</para>
 /// <para>If the topology has etcd.snapshots.keepDays, older snapshots are removed afterwards, on the management host
 /// and on the nodes with copies. The newest valid one in each location stays. With -Directory, nothing is
-/// removed.</para>
+/// removed. If keepDays is shorter than at the last expiry, the command prompts. If nobody can answer, the longer time
+/// stays.</para>
 /// <para>It warns about a member with an alarm, a revision below that of the newest snapshot in the directory, and a
 /// cluster without a quorum. Without a quorum, the snapshot comes from the member with the most data, and only a client
 /// certificate with CN=root can get it.</para>

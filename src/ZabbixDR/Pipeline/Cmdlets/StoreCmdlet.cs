@@ -11,7 +11,16 @@ public abstract class StoreCmdlet : DeploymentCmdlet
         BackupStore<T> store, ChangePermit permit, CancellationToken cancellation)
         where T : IStoredBackup
     {
-        var (removed, failures) = await store.ExpireAsync(permit, cancellation);
+        var text = await store.DescribeShorteningAsync(cancellation);
+        if (text is not null && IsUnattended())
+        {
+            WriteWarning("The longer keepDays stays, because nobody can confirm a shorter one. If the topology is "
+                + $"outdated, correct it. Otherwise run {MyInvocation.MyCommand.Name} -Confirm:$false. {text}");
+        }
+
+        var shortens = text is not null && !IsUnattended()
+            && AskToLose(text, $"Shorten it? {IfOutdated}", "Changing keepDays", force: false) is not null;
+        var (removed, failures) = await store.ExpireAsync(permit, shortens, cancellation);
         foreach (var file in removed)
         {
             WriteVerbose($"Removed {StoredBackups.LocationOf(file)}, which is older than keepDays of the topology.");
