@@ -121,7 +121,8 @@ internal static class LostBackups
                 Of($"pgBackRest cannot be run on {failure.Node}", "Install pgBackRest there.", s_diagnose),
             _ when failure is { Kind: DrErrorKind.NotFound } => Of(
                 $"There is no stanza in {Unread(state)}",
-                "Make sure that this is new storage. If it should have backups, mount the right one instead.",
+                "Make sure that this is new storage. If it should have backups, mount the right one instead. A new "
+                    + "repository needs cipherPass or allowUnencrypted in the topology file.",
                 new CmdletCall("Initialize-PgBackRestStanza")),
             { IsFailing: false } when failure is { Kind: DrErrorKind.Timeout } => Of(
                 $"There is no answer from {Unread(state)} yet: it is late, so it is not known whether it works",

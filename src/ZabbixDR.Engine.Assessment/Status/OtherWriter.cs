@@ -8,7 +8,7 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>Two servers use the stanza.</summary>
 internal static class OtherWriter
 {
-    /// <summary>This comes before all advice that would start the server's Zabbix, or remove the other timeline.</summary>
+    /// <summary>This comes before any advice to start the server's Zabbix, or to remove the other timeline.</summary>
     public static ScenarioDraft? IsInService(Situation now)
     {
         if (ReplacedServer.In(now.State) is not { } replaced)

@@ -49,7 +49,8 @@ public static class JudgeRepositories
                 continue;
             }
 
-            var judge = new RepositoryJudge(stanza, repository, read.Waiting, request.ArchiveDelay, Clock.Now)
+            var content = RepositoryJudge.InService(repository, sets);
+            var judge = new RepositoryJudge(stanza, content, read.Waiting, request.ArchiveDelay, Clock.Now)
             {
                 Sets = sets,
                 HasPrimary = read.Cluster is { Primary: not null } or { IsSplit: true },

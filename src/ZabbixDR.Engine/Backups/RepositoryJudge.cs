@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Backups.Faults;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.PgBackRest.Keeping;
 using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.PgBackRest.Wal;
@@ -46,6 +47,19 @@ internal sealed class RepositoryJudge(
     private ManifestFaults Manifests => new(stanza, content, Faults);
 
     private bool IsAnySound => content.Backups.Any(set => set is { IsDamaged: false, IsPastRetention: false });
+
+    /// <summary>
+    /// Leaves out the sets outside the history in service, unless they are kept or named. The expiry and
+    /// Remove-PgForeignTimeline take their WAL on purpose.
+    /// </summary>
+    public static RepositoryContent InService(RepositoryContent all, IReadOnlyList<string>? named) => all with
+    {
+        Backups =
+        [
+            .. all.Backups.Where(set => !set.IsOutsideHistory || set.IsPastRetention
+                || set.Annotations.ContainsKey(KeepMark.Key) || named?.Contains(set.Label) is true),
+        ],
+    };
 
     /// <summary>Checks the file lists.</summary>
     /// <param name="retentions">The retention of each command that expires; null if it is not known.</param>

@@ -169,14 +169,16 @@ repository_faults() {
         printf '%s\n' "$info" | grep -aoE "$members" | sed 's/^/info /'
         printf '%s\n' "$manifests" | sed 's/^/backup /'
         printf '%s\n' "$archive" | sed 's/^/archive /'
-        for file in $(printf '%s\n' "$archive" | grep -oE '^[0-9.-]+/[0-9A-F]{16}/[0-9A-F]{24}-' | sort -u -t / -k 1,1); do
-            echo "size ${file%%/*} $(file=${file%-} && eval "segment_size archive/\"\$stanza\"/${file%%/*} ${file##*/} $2")"
-        done
+        printf '%s\n' "$archive" | grep -oE '^[0-9.-]+/[0-9A-F]{16}/[0-9A-F]{24}-' | sort -u -t / -k 1,1 |
+            while IFS=/ read -r id _ segment; do
+                echo "size $id $(eval "segment_size archive/\"\$stanza\"/$id ${segment%-} $2" </dev/null)"
+            done
         for file in $(printf '%s\n' "$archive" | grep -E '^[0-9.-]+/[0-9A-F]{8}[.]history$'); do
             eval "$2 repo-get archive/\"\$stanza\"/$file" | awk -v file="${file%.history}" '
                 BEGIN { sub("/", " ", file) } { print "history", file, $0 }'
         done
-    } | awk -v wal_sets="$wal_sets" -v wal_type="$wal_type" "$faults_program" || echo "ERROR: awk failed."
+    } | awk -v wal_sets="$wal_sets" -v wal_type="$wal_type" -v outside="$(outside_sets "$info")" "$faults_program" ||
+        echo "ERROR: awk failed."
 }
 
 # verify ends with 0 also when files are missing or damaged. Its status ignores missing WAL and missing sets.

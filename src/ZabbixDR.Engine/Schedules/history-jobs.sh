@@ -47,6 +47,13 @@ is_left() {
         END { exit (begun && written > begun) }'
 }
 
+outside_sets() {
+    read_sets "$1" 'END {
+        read_history(recorded_history(), path)
+        for (set = 1; set <= sets; set++) if (is_outside(set, path)) printf " %s ", field[set, "label"]
+    }'
+}
+
 archive_of() {
     echo "archive/$stanza/$(read_sets "$1" 'END { print database["version"] "-" database["id"] }')"
 }

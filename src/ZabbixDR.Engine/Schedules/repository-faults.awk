@@ -2,7 +2,8 @@
 # Input: lines that begin with their kind: info (one member of the JSON), backup and archive (a path of the listing),
 # history (the archive, the timeline, and one line of its history file), and size (the archive, and the size that one
 # of its segments states).
-# Variables: wal_sets and wal_type (the options retention-archive and retention-archive-type).
+# Variables: wal_sets and wal_type (the options retention-archive and retention-archive-type), and outside (the labels
+# of the sets outside the history in service, each between spaces).
 # Output: one line for each fault.
 
 function hex(digits,    i, number) {
@@ -21,6 +22,8 @@ $1 == "info" {
     split($0, word, "\"")
     n = sets + 1
     if (word[2] == "zabbixdr-past-retention") past[n] = 1
+    if (word[2] == "zabbixdr-keep") marked[n] = 1
+    if (word[2] == "zabbixdr-run") of_run[n] = 1
     if (word[2] == "archive") { start[n] = word[6] ""; stop[n] = word[10] "" }
     if (word[2] == "database") { db[n] = substr(word[5], 2) + 0 }
     if (word[2] == "error" || word[2] == "zabbixdr-missing-files") damaged[n] = 1
@@ -82,8 +85,10 @@ function follow(key, set,    database, number, last, i, gap, end) {
 END {
     for (set = sets; set > 0; set--) {
         if (!size_in[db[set]] && start[set]) size_in[db[set]] = size_from(set)
+        is_outside = index(outside, " " label[set] " ")
+        if ((skipped[set] = is_outside && !past[set] && !marked[set])) continue
         without_wal[set] = wal_sets > 0 && counted >= wal_sets + 0
-        counted += type[set] == "full" || wal_type == "incr" || type[set] == wal_type
+        counted += !is_outside && !of_run[set] && (type[set] == "full" || wal_type == "incr" || type[set] == wal_type)
         if (!past[set] && start[set] && (!(db[set] in retained) || start[set] < retained[db[set]])) {
             retained[db[set]] = start[set]
         }
@@ -94,6 +99,7 @@ END {
     if (current && !recent) fault("only backup sets past the retention are left.")
     if (any_damaged && !valid) fault("each backup set within the retention is damaged.")
     for (set = 1; set <= sets; set++) {
+        if (skipped[set]) continue
         if (!(label[set] in manifest)) fault(label[set] " has lost its folder or its manifest.")
         if (!start[set]) continue
         if (!(size = size_in[db[set]] ? size_in[db[set]] : stated[db[set]])) {

@@ -1,11 +1,14 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.PgBackRest.Config;
+using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.PgBackRest.Wal;
+using ZabbixDR.Engine.Schedules;
 using ZabbixDR.Engine.Tests.PgBackRest;
 using ZabbixDR.Engine.Tests.Recovery.Targets;
 
@@ -92,6 +95,16 @@ public sealed class DamageCaseTests : IDisposable
     public void Both_accept_the_gaps_of_retention_archive(int? sets, bool fails) =>
         Assert.Equal((fails, fails), Verdicts(Content(Usual().TrimBefore(New)), archive: sets));
 
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void Neither_misses_the_WAL_of_a_set_outside_the_history_in_service(bool isRecorded, bool fails)
+    {
+        var cluster = isRecorded ? Usual().InService(2) : Usual();
+
+        Assert.Equal((fails, fails), Verdicts(Content(cluster.Set("20260309-010000F", 1, 30, 40))));
+    }
+
     [Fact]
     public void Both_agree_on_the_loss_of_any_segment_after_a_failover_and_a_rollback()
     {
@@ -166,7 +179,8 @@ public sealed class DamageCaseTests : IDisposable
         stanza["backup"] = new JsonArray([.. content.Backups.Select(set =>
         {
             var past = set.IsPastRetention ? """ "annotation":{"zabbixdr-past-retention":"y"}, """ : "";
-            var json = JsonNode.Parse(sample.Insert(1, past))!;
+            var own = $"\"annotation\":{JsonSerializer.Serialize(set.Annotations)},";
+            var json = JsonNode.Parse(sample.Insert(1, set.Annotations.Count > 0 ? own : past))!;
             (json["label"], json["error"]) = (set.Label, set.HasPageErrors);
             json["database"]!["id"] = set.DatabaseId + shift;
             json["archive"] = new JsonObject { ["start"] = set.WalStart, ["stop"] = set.WalStop };
@@ -198,6 +212,7 @@ public sealed class DamageCaseTests : IDisposable
         Write("backup", string.Join('\n', content.Manifests.Keys));
         Write("report", $"{log}\n");
         Write("conf", archive is null ? "" : $"[global]\nrepo1-retention-archive = {archive}\n");
+        content = RepositoryJudge.InService(content with { Backups = HistoryRecord.Mark(content.Backups, null) }, null);
         var judge = new RepositoryJudge("zabbix", content, [], TimeSpan.Zero, ArchivedCluster.At(60));
         var checks = judge.Judge([new Retention(9, null, null) { Archive = archive }])
             .Concat(judge.Judge(VerifyReport.Read(log.Split('\n'))));
@@ -212,6 +227,7 @@ public sealed class DamageCaseTests : IDisposable
             "job",
             $"""
             set -u; cd {_programs.Folder}; log=log stanza=zabbix configuration=conf; : >log
+            {HistoryJobs.Functions(hasFailovers: true)}
             faults_program={ShellQuoting.Quote([NodeScript.Read("repository-faults.awk")])}
             segment_size() ( cat size 2>/dev/null )
             {NodeScript.Read("backup-jobs.sh")}

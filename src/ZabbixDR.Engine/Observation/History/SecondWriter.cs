@@ -22,7 +22,7 @@ internal sealed record SecondWriter(int Repository, int Timeline, string What, D
     /// <summary>The segment that was written; null for a backup set.</summary>
     public string? Segment { get; init; }
 
-    /// <summary>Whether the repository still has that server's timeline in service, as after a rebuild by hand.</summary>
+    /// <summary>Whether the repository still has that timeline in service, as after a rebuild by hand.</summary>
     public bool IsRecorded { get; init; }
 
     public string Cause => $"repository {Repository} got {What} at {At:u}. It is on timeline {Timeline}, outside the "
@@ -104,7 +104,7 @@ internal sealed record SecondWriter(int Repository, int Timeline, string What, D
         }
     }
 
-    /// <summary>What one repository got from outside the primary's history, and since when that is unexpected.</summary>
+    /// <summary>What a repository got from outside the primary's history, and since when that is wrong.</summary>
     internal static IEnumerable<(SecondWriter Writer, DateTimeOffset Since)> Candidates(
         IReadOnlyList<PgBackRestBackup> sets, TimelinePath primary, ArchiveEnds ends)
     {
@@ -122,6 +122,6 @@ internal sealed record SecondWriter(int Repository, int Timeline, string What, D
                 Segment = last.Name,
             });
         return ofSets.Concat(ofWal).Where(writer => writer.At > since).Select(
-            writer => (writer with { IsRecorded = writer.Timeline == recorded && recorded != primary.Timeline }, since));
+            one => (one with { IsRecorded = one.Timeline == recorded && recorded != primary.Timeline }, since));
     }
 }

@@ -16,7 +16,7 @@ public sealed record StanzaContent(IReadOnlyList<PgBackRestBackup> Backups, IRea
     /// <summary>The databases of each repository. A major upgrade adds one.</summary>
     internal IReadOnlyList<StanzaDatabase> Databases { get; init; } = [];
 
-    /// <summary>The primary's history, by which the sets are marked; null if only the records have marked them.</summary>
+    /// <summary>The primary's history, by which the sets are marked; null if only the records mark them.</summary>
     internal TimelinePath? PrimaryHistory { get; init; }
 
     /// <summary>The content of several repositories together.</summary>

@@ -102,8 +102,8 @@ internal sealed class FindRecoveryWindows(RepositoriesRead read, Func<int, Reten
             && !own.Spans.SelectMany(one => one.Backups).Any(span.Way.Has);
     }
 
-    // A point-in-time recovery ends with a set on a higher timeline, and nothing is archived to the old one since. A set
-    // on a lower timeline proves nothing: a replaced server may have taken it.
+    // A point-in-time recovery ends with a set on a higher timeline, and nothing is archived to the old one since.
+    // A set on a lower timeline proves nothing: a replaced server may have taken it.
     private static bool WasAbandonedBefore(PgBackRestBackup? newest, WalArchive archive, int timeline) =>
         newest is { LsnStop: not null } && newest.Timeline > timeline
         && archive.Segments.All(one => one.Key.Timeline != timeline || one.Value.Time <= newest.StoppedAt);

@@ -8,9 +8,9 @@ using static ZabbixDR.Engine.Tests.Backups.Keeping.ModelRepository;
 namespace ZabbixDR.Engine.Tests.Backups.Keeping;
 
 /// <summary>
-/// Years of backups, failures, marks, interrupted expiries, recoveries, old hosts that return, and sessions and jobs with
-/// older settings. The model knows every backup that was ever taken, so it also finds a set that is removed now and
-/// missed later.
+/// Years of backups, failures, marks, interrupted expiries, recoveries, old hosts that return, and sessions and jobs
+/// with older settings. The model knows every backup that was ever taken, so it also finds a set that is removed now
+/// and missed later.
 /// </summary>
 public sealed class ExpiryOverYearsTests : IDisposable
 {
@@ -189,7 +189,8 @@ public sealed class ExpiryOverYearsTests : IDisposable
         IEnumerable<ModelSet> First(int? count, Func<DateTime, (int, int)> period) =>
             FirstOf(_taken, count, period).Concat(FirstOf(_taken.Where(set => !set.IsOutside), count, period));
 
-        static IEnumerable<ModelSet> FirstOf(IEnumerable<ModelSet> sets, int? count, Func<DateTime, (int, int)> period) =>
+        static IEnumerable<ModelSet> FirstOf(
+            IEnumerable<ModelSet> sets, int? count, Func<DateTime, (int, int)> period) =>
             sets.Where(set => set is { Prior: null, HasPageErrors: false })
                 .DistinctBy(set => period(set.Stop.UtcDateTime)).TakeLast(count!.Value);
     }

@@ -28,7 +28,10 @@ internal sealed record RecordHistory : NodeStep
     /// <param name="servers">The servers of which one is the primary.</param>
     /// <param name="lostSites">The sites whose repositories are not asked.</param>
     public static IEnumerable<RecordHistory> Plan(
-        DeploymentSession deployment, INode[] nodes, IEnumerable<INode> servers, params IEnumerable<string> lostSites) =>
+        DeploymentSession deployment,
+        INode[] nodes,
+        IEnumerable<INode> servers,
+        params IEnumerable<string> lostSites) =>
         from node in deployment.Topology.PgBackRest is null ? [] : nodes.DistinctBy(node => node.Name)
         let numbers = RepositoryHost.ReachedBy(deployment.Topology, node.Definition)
             .Where(one => !lostSites.Contains(one.Site)).Select(one => one.Number).ToList()
