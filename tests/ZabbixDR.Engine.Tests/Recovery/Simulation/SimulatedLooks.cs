@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Zabbix;
 
@@ -64,6 +65,7 @@ internal static class SimulatedLooks
             ("tail", ["-n", "1", "--", var path]) => Ok($"{node.Files.Text(path)?.TrimEnd().Split('\n')[^1]}\n"),
             ("tail", [_, _, _, var bytes, _, var from]) => Ok(Rest(
                 node.Files.Text(from) ?? "", int.Parse(bytes["--bytes=+".Length..], CultureInfo.InvariantCulture) - 1)),
+            ("sh", ["-c", var script, ..]) when script == SegmentSizes.Script => Ok($"{WalSegment.DefaultSize}\n"),
             ("pgbackrest", _) => node.Deployment.Repository.Read(arguments),
             ("systemctl", ["show", "--property=UnitFileState", "--", .. var units]) => Ok(string.Join(
                 '\n', units.Select(one => $"UnitFileState={FileState(node, one)}\n"))),
