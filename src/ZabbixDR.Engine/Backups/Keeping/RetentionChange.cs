@@ -78,8 +78,8 @@ public sealed class RetentionChange
             var @new = Repository.KeepsBackups ? wanted : file.After.Text;
             var lines = Sets is null
                 ? [$"it is unknown which backups are removed: {_failure?.Finding}"]
-                : Losses(Sets, After(file)).DefaultIfEmpty("no backup is removed now, but later ones go sooner");
-            return $"Shorten the retention of repository {Repository.Number} from {old} to {@new}:"
+                : Losses(Sets, After(file)).DefaultIfEmpty("no backup is removed now, but later ones may go sooner");
+            return $"Change the retention of repository {Repository.Number} from {old} to {@new}:"
                 + string.Concat(lines.Select(line => $"\n  {line}"));
         }
     }

@@ -109,7 +109,7 @@ public abstract partial class DeploymentCmdlet
         records &= change.ChangesRecord;
         var permit = (change.Shortens, records) switch
         {
-            (true, _) => AskInInstallation(change.Text, $"Shorten it? {IfOutdated}", change.Title, force),
+            (true, _) => AskInInstallation(change.Text, $"Change it? {IfOutdated}", change.Title, force),
             (_, true) => AskToChange(change.Text, "Record it?", change.Title),
             _ => null,
         };
