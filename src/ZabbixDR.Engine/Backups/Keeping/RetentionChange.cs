@@ -127,7 +127,7 @@ public sealed class RetentionChange
             throw KeepErrors.RetentionOutdated(node.Name, repository, KeepErrors.Difference(repository, recorded));
         }
 
-        if (!repository.KeepsBackups || own.Exists(set => RetentionRecord.Of(set) is not null))
+        if (!repository.KeepsBackups || own.Count <= 1 || own.Exists(set => RetentionRecord.Of(set) is not null))
         {
             return;
         }
