@@ -33,12 +33,14 @@ function position(lsn,    half) {
     return "at" substr("00000000", length(half[1]) + 1) half[1] substr("00000000", length(half[2]) + 1) half[2]
 }
 
-# Returns the record of the history in service; empty if the newest database has none.
-function recorded_history(    set, found) {
+# Returns the record of the history in service; empty if the newest database has none. The backup of a recovery names
+# its timeline even without one.
+function recorded_history(    set, found, own) {
     for (set = 1; set <= sets; set++) {
-        if (field[set, "database.id"] == database["id"] && (set, "annotation.zabbixdr-history") in field) {
-            found = field[set, "annotation.zabbixdr-history"]
-        }
+        if (field[set, "database.id"] != database["id"]) continue
+        own = "version=1,timeline=" timeline_of(field[set, "archive.start"])
+        if ((set, "annotation.zabbixdr-history") in field) found = field[set, "annotation.zabbixdr-history"]
+        else if ((set, "annotation.zabbixdr-run") in field && index(found ",", own ",") != 1) found = own
     }
     return found
 }

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.Tests.Backups.Keeping;
 
 namespace ZabbixDR.Engine.Tests.Schedules;
@@ -39,6 +40,20 @@ public sealed partial class JobProgramTests
         Assert.Equal(0, await RunAsync());
 
         Assert.StartsWith($"backup\n--annotation=zabbixdr-history={record}\n", Calls, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_backup_of_a_recovery_by_the_runbook_puts_its_timeline_in_service()
+    {
+        var repository = SetHistory("version=1,timeline=1", "00000001");
+        repository.Take('F').Timeline = 2;
+        repository.Sets[^1].Annotations["zabbixdr-run"] = "by-hand";
+        File.WriteAllText(InFolder("info"), repository.Info);
+
+        Assert.Equal(1, await RunAsync());
+
+        Assert.Equal("", Calls);
+        Assert.Equal("version=1,timeline=2", HistoryRecord.In(repository.Read(), 1)?.Text);
     }
 
     [Fact]

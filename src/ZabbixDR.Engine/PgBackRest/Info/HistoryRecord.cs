@@ -30,11 +30,18 @@ internal sealed partial record HistoryRecord(string Text)
         $"version=1,timeline={path.Timeline}"
         + string.Concat(path.Forks.TakeLast(MostForks).Select(fork => $",{fork.Parent}={fork.At}")));
 
-    /// <summary>The record of a repository's newest database; null if it has none.</summary>
+    /// <summary>
+    /// The record of a repository's newest database; null if it has none. The backup of a recovery names its timeline
+    /// even without one, as after the runbook's procedure or a recovery by an earlier release.
+    /// </summary>
     public static HistoryRecord? In(IEnumerable<PgBackRestBackup> sets, int repository) =>
-        Candidates(sets, repository).LastOrDefault(set => set.Annotations.ContainsKey(Key)) is { } holder
-            ? new(holder.Annotations[Key])
-            : null;
+        Candidates(sets, repository).Aggregate(default(HistoryRecord), (before, set) => set switch
+        {
+            _ when set.Annotations.TryGetValue(Key, out var text) => new(text),
+            { Timeline: { } timeline } when set.Annotations.ContainsKey(BackupRequest.RunAnnotation)
+                && timeline != before?.Path?.Timeline => Of(TimelinePath.Alone(timeline)),
+            _ => before,
+        });
 
     /// <summary>The set that takes a new record; null if the repository's newest database has none.</summary>
     public static PgBackRestBackup? HolderIn(IEnumerable<PgBackRestBackup> sets, int repository) =>
