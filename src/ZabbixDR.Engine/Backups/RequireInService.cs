@@ -67,14 +67,14 @@ public static class RequireInService
             throw replaced.ServerReplaced(tried);
         }
 
-        // After a recovery by hand, a single server's former timeline gets no more WAL. After a test restore, it does.
+        // After a failover or a recovery by hand, the former timeline gets no more WAL. After a test restore, it does.
         var recorded = HistoryRecord.In(sets, repository);
-        if (!deployment.Layout.HasPatroni && recorded?.Path?.Timeline < primary.Timeline)
+        if (recorded?.Path?.Timeline < primary.Timeline)
         {
-            var writers = await SecondWriter.FindAsync(
-                deployment, primary.Identity, content with { PrimaryHistory = path }, [], cancellation)
+            var (writers, _) = await DrException.TryAsync(() => SecondWriter.FindAsync(
+                deployment, primary.Identity, content with { PrimaryHistory = path }, [], cancellation))
                 .ConfigureAwait(false);
-            if (writers.FirstOrDefault(writer => writer.IsRecorded) is { } writer)
+            if (writers?.FirstOrDefault(writer => writer.IsRecorded) is { } writer)
             {
                 throw TimelineStillWritten(node.Name, tried, writer);
             }

@@ -9,9 +9,9 @@ namespace ZabbixDR.Engine.Schedules;
 /// <summary>The part of the backup jobs that reads and writes the <see cref="HistoryRecord"/>.</summary>
 internal static class HistoryJobs
 {
-    public static string Functions(bool hasFailovers) => string.Join(
+    public static string Functions { get; } = string.Join(
         '\n',
-        $"most_forks={HistoryRecord.MostForks} has_failovers={(hasFailovers ? "1" : "")}",
+        $"most_forks={HistoryRecord.MostForks}",
         Program("sets", "info-sets.awk"),
         Program("history", "own-history.awk"),
         Program("counted", "counted-sets.awk"),

@@ -66,7 +66,7 @@ internal sealed class JobPrograms(DeploymentSession deployment)
             + $"faults_program={ShellQuoting.Quote([NodeScript.Read("repository-faults.awk")])}\n"
             + $"{SegmentSizes.JobFunction}\n"
             + $"missing_key={SetDamage.Key}\n{MissingFiles.Function}\n{NodeScript.Read("backup-jobs.sh")}\n"
-            + $"{HistoryJobs.Functions(deployment.Layout.HasPatroni)}\n";
+            + $"{HistoryJobs.Functions}\n";
         if (RepositoryHost.ReachedBy(deployment.Topology, host.Node.Definition).Any(one => one.KeepsBackups))
         {
             functions += $"{KeepingJobs.Functions}\n";

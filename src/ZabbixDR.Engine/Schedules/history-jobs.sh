@@ -26,8 +26,8 @@ compare_history() {
     if compared=$(export history && read_sets "$1" "$history_program" -v most_forks="$most_forks"); then
         record=${compared%% *}
         # shellcheck disable=SC2086
-        [ "$record" = "$compared" ] || [ -n "$has_failovers" ] || is_left "$1" ${compared#* } ||
-            compared="another timeline in service, which has got WAL since this server left it"
+        [ "$record" = "$compared" ] || is_left "$1" ${compared#* } ||
+            compared="another timeline in service, which still gets WAL"
         case $compared in '' | version=*) return 0 ;; esac
     fi
     failed=1
@@ -36,15 +36,19 @@ compare_history() {
     return 1
 }
 
-# After a recovery by hand, a single server's former timeline gets no more WAL. After a test restore, it does.
+# After a failover or a recovery by hand, the former timeline gets no more WAL. After a test restore, it does. WAL from
+# before the fork may be archived late, and so may the last WAL of a former primary: it counts for ten minutes.
 # Takes the output of info, the recorded timeline and the server's own.
 is_left() {
-    listing=$(eval "$repository_files --recurse --output=json '--filter=^$3[.]history|/$2[0-9A-F]{16}-'" \
+    listing=$(eval "$repository_files --recurse --output=json '--filter=^$3[.]history|/($2|$3)[0-9A-F]{16}-'" \
         "repo-ls $(archive_of "$1")") || return 1
-    printf '%s\n' "$listing" | tr '}' '\n' | awk -F '"time":' '
-        /[.]history"/ { begun = $2 + 0; next }
-        $2 + 0 > written { written = $2 + 0 }
-        END { exit (begun && written > begun) }'
+    printf '%s\n' "$listing" | tr '}' '\n' | awk -F '"time":' -v own="/$3" '
+        { time = $2 + 0; segment = "at" substr($1, index($1, "/") + 9, 16) }
+        /[.]history"/ || index($1, own) { now = time > now ? time : now }
+        /[.]history"/ { begun = time; next }
+        index($1, own) { if (fork == "" || segment < fork) fork = segment; next }
+        time > written { written = time; last = segment }
+        END { exit (begun && written > begun && written > now - 600 && last > fork) }'
 }
 
 outside_sets() {

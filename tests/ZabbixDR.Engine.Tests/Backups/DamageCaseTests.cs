@@ -227,7 +227,7 @@ public sealed class DamageCaseTests : IDisposable
             "job",
             $"""
             set -u; cd {_programs.Folder}; log=log stanza=zabbix configuration=conf; : >log
-            {HistoryJobs.Functions(hasFailovers: true)}
+            {HistoryJobs.Functions}
             faults_program={ShellQuoting.Quote([NodeScript.Read("repository-faults.awk")])}
             segment_size() ( cat size 2>/dev/null )
             {NodeScript.Read("backup-jobs.sh")}

@@ -68,22 +68,25 @@ public sealed partial class JobProgramTests
         Assert.StartsWith("backup\n", Calls, StringComparison.Ordinal);
     }
 
+    // The server's timeline began at the time 1000, in segment 5.
     [Theory]
-    [InlineData(100, 0)]
-    [InlineData(101, 1)]
-    public async Task A_copy_of_a_single_server_does_not_take_over_while_that_server_archives(int written, int code)
+    [InlineData(9, 1000, 1100, 0)]
+    [InlineData(9, 1001, 1100, 1)]
+    [InlineData(4, 1001, 1100, 0)]
+    [InlineData(9, 1001, 1700, 0)]
+    public async Task A_copy_does_not_take_over_while_the_server_in_service_archives(
+        int segment, int written, int own, int code)
     {
         SetHistory("version=1,timeline=1", "00000002|1\t0/5000000\tx");
         File.WriteAllText(
             InFolder("listing"),
             $$$"""
-            {"00000002.history":{"type":"file","size":41,"time":100},
-            "0000000100000000/000000010000000000000009-ab.zst":{"type":"file","size":9,"time":{{{written}}}}}
+            {"0000000100000000/00000001000000000000000{{{segment}}}-ab":{"type":"file","size":9,"time":{{{written}}}},
+            "00000002.history":{"type":"file","size":41,"time":1000},
+            "0000000200000000/000000020000000000000005-ab":{"type":"file","size":9,"time":{{{own}}}}}
             """.ReplaceLineEndings(""));
-        var program = (await ProgramAsync("")).Replace("has_failovers=1", "has_failovers=", StringComparison.Ordinal);
-        await File.WriteAllTextAsync(InFolder("program"), program);
 
-        Assert.Equal(code, _programs.Run(["sh", InFolder("program"), "full-backup"]).Code);
+        Assert.Equal(code, await RunAsync());
 
         Assert.Equal(code == 0, Calls.StartsWith("backup", StringComparison.Ordinal));
     }

@@ -33,7 +33,7 @@ internal sealed class ExpirySteps : IDisposable
         cd {{_programs.Folder}}
         configuration=pgbackrest.conf stanza={{Stanza}} missing_key={{SetDamage.Key}}
         {{NodeScript.Read("backup-jobs.sh")}}
-        {{HistoryJobs.Functions(hasFailovers: true)}}
+        {{HistoryJobs.Functions}}
         {{KeepingJobs.Functions}}
         has_all_files() { true; }
         date() { cat now; }
