@@ -43,12 +43,16 @@ public static class RequireInService
         }
     }
 
-    /// <summary>For a backup of the database. Returns the record that the new set gets.</summary>
+    /// <summary>
+    /// For a backup of the database. Returns the record that the new set gets. Every repository counts, because a
+    /// recovery cannot write its record to one at the lost site.
+    /// </summary>
     /// <exception cref="DrException"><c>ServerReplaced</c>, <c>TimelineStillWritten</c>.</exception>
     internal static async Task<HistoryRecord> ForBackupAsync(
         DeploymentSession deployment,
         PrimaryNode primary,
         StanzaContent content,
+        int repository,
         bool takesOver,
         string tried,
         CancellationToken cancellation)
@@ -57,7 +61,7 @@ public static class RequireInService
         var path = await HistoryInService
             .ReadPathAsync(deployment, node, primary.Timeline, sets.LastOrDefault(), cancellation)
             .ConfigureAwait(false);
-        if (takesOver || sets is not [{ Repository: var repository }, ..])
+        if (takesOver || sets is [])
         {
             return HistoryRecord.Of(path);
         }

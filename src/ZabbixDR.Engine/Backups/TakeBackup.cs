@@ -97,13 +97,15 @@ public sealed class TakeBackup
         }
 
         // pgBackRest reports a fault of the repository itself. If it works after all, the record stays as it is.
-        var (content, _) = await DrException.TryAsync(() => deployment.PgBackRest.ReadAsync(node, number, cancellation))
+        var (content, _) = await DrException.TryAsync(
+            () => deployment.PgBackRest.ReadWithinAsync(node, null, deployment.Limits().Usual, cancellation))
             .ConfigureAwait(false);
         if (content is { Repositories: [_, ..] })
         {
             var history = RequireInService
-                .ForBackupAsync(deployment, primary, content, request.TakesOver, tried, cancellation);
-            request = request with { History = await history.ConfigureAwait(false) };
+                .ForBackupAsync(deployment, primary, content, number, request.TakesOver, tried, cancellation);
+            var record = await history.ConfigureAwait(false);
+            request = request with { History = content.Repositories.Contains(number) ? record : null };
         }
 
         var space = await BackupSpaceEstimate.ReadAsync(deployment, node, request, cancellation).ConfigureAwait(false);

@@ -101,6 +101,11 @@ internal sealed class JobPrograms(DeploymentSession deployment)
                 lines.Add(PrimaryOnly);
             }
 
+            // A recovery cannot write its record to a repository at the lost site. The others know better.
+            var isFirst = repository == repositories.Find(one => one.Host is null);
+            lines.AddRange(repositories.SkipWhile(one => one != repository).Skip(1).Where(_ => isFirst).Select(
+                one => one.Mount is null ? InService(node, one) : $"{Mounted(one)} && {InService(node, one)}"));
+
             var work = job == DrScheduledJob.Verify ? Verify(node, repository) : BackUp(node, repository, job);
             work = $"{InService(node, repository)} && {work}";
             lines.Add(repository.Mount is null ? work : $"{Mounted(repository)} && {work}");

@@ -21,7 +21,7 @@ in_service() {
     compare_history "$(eval "$2")"
 }
 
-# Takes the output of info, and sets record to what the next set must carry.
+# Takes the output of info, and sets record to what the next set must carry. Ends the job of a replaced server.
 compare_history() {
     if compared=$(export history && read_sets "$1" "$history_program" -v most_forks="$most_forks"); then
         record=${compared%% *}
@@ -30,10 +30,9 @@ compare_history() {
             compared="another timeline in service, which still gets WAL"
         case $compared in '' | version=*) return 0 ;; esac
     fi
-    failed=1
     echo "ERROR: another server has replaced this one, or this one is a copy: repository $repository has $compared." \
         "Nothing was expired. Power this host off, or run Get-DrScenario if it is the one in service."
-    return 1
+    exit 1
 }
 
 # After a failover or a recovery by hand, the former timeline gets no more WAL. After a test restore, it does. WAL from
@@ -72,7 +71,7 @@ record_history() {
         # With 1, pgBackRest says that the file is missing, as that of the first timeline always is.
         [ $? -le 1 ] || { echo "ERROR: the new backup's history cannot be read. Nothing was expired." && return 1; }
     fi
-    compare_history "$1" || return 1
+    compare_history "$1"
     [ -z "$record" ] || eval "$2 --set=${newest% *} --annotation=zabbixdr-history=$record"
 }
 

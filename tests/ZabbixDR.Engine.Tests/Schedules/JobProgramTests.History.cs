@@ -57,6 +57,25 @@ public sealed partial class JobProgramTests
     }
 
     [Fact]
+    public async Task A_server_that_one_repository_knows_as_replaced_backs_up_into_no_other()
+    {
+        File.WriteAllText(InFolder("unaware"), SetHistory(null, "00000001").Info);
+        SetHistory(OnSecond, "00000001");
+        _programs.Add(
+            "pgbackrest",
+            $"""
+            cd {_folder.FullName}
+            case $* in *--repo=1*' info') cat unaware ;; *' info') cat info ;; *) echo "$*" >>calls ;; esac
+            """);
+        const string Two = "repositories: { 1: { type: posix, path: /r }, 2: { type: posix, path: /s } }";
+
+        Assert.Equal(1, await RunAsync(settings: Two));
+
+        Assert.Equal("", Calls);
+        Assert.Contains("repository 2 has timeline 2 in service", Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_higher_timeline_that_is_not_recorded_does_not_stop_the_jobs()
     {
         var repository = SetHistory("version=1,timeline=1", "00000001");

@@ -444,7 +444,7 @@ public sealed partial class JobProgramTests : IDisposable
     {
         const string Repository = "repository:\n    type: posix\n    path: /mnt/backup/pgbackrest\n    site: external";
         var file = InFolder("zabbixdr.yaml");
-        var isRepository = settings.StartsWith("repository", StringComparison.Ordinal);
+        var isRepository = settings.StartsWith("repositor", StringComparison.Ordinal);
         var text = TopologySamples.Lab
             .Replace("database: zabbix", "database: zabbix\n  user: root", StringComparison.Ordinal)
             .Replace(Repository, isRepository ? settings : $"{settings}\n  {Repository}", StringComparison.Ordinal);
