@@ -43,7 +43,7 @@ internal sealed class GuardChange(
     public IEnumerable<RetentionInFile> Of(RepositorySettings repository) =>
         from command in Retention.Commands
         select new RetentionInFile(
-            HasUsed(repository.Number) ? Retention.Installed(before, stanza, repository.Number, command) : null,
+            HasUsed(repository.Number) ? Retention.Before((before, after), stanza, repository.Number, command) : null,
             Retention.Installed(after, stanza, repository.Number, command));
 
     /// <summary>Whether the new file points a repository to another place.</summary>
@@ -53,7 +53,8 @@ internal sealed class GuardChange(
     public ConfigurationText WithoutRetentionOf(
         RepositorySettings repository, PgBackRestSources present, ConfigurationText main)
     {
-        bool IsLimit(string name) => name.StartsWith($"repo{repository.Number}-retention-", StringComparison.Ordinal);
+        bool IsLimit(string name) => name == "expire-auto"
+            || name.StartsWith($"repo{repository.Number}-retention-", StringComparison.Ordinal);
         if (!HasUsed(repository.Number))
         {
             var unlimited = ConfigurationContent.OfRepository(repository with { RetentionKeep = true }, (_, _) => "");

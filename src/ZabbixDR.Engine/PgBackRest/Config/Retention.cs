@@ -102,6 +102,16 @@ internal sealed record Retention(int? Full, int? Days, int? Diff)
         return own with { Diff = own.Diff ?? other.Diff };
     }
 
+    /// <summary>The retention in force before a change of the files. If it ends expire-auto=n, there was none.</summary>
+    public static Retention Before(
+        (ConfigurationText Before, ConfigurationText After) files, string stanza, int repository, string command)
+    {
+        bool Expires(ConfigurationText text) => text.InEffect(stanza, "backup", "expire-auto") != "n";
+        return !Expires(files.Before) && Expires(files.After)
+            ? new(null, null, null)
+            : Installed(files.Before, stanza, repository, command);
+    }
+
     /// <summary>Whether it may remove a set or WAL that another retention keeps.</summary>
     public bool KeepsLessThan(Retention other) => AtLeast(other) != this;
 

@@ -57,6 +57,16 @@ public sealed class RetentionChangeTests
     }
 
     [Fact]
+    public void To_drop_expire_auto_off_shortens_the_same_retention()
+    {
+        var before = ConfigurationText.Parse($"{File("full=4")}\n[global:backup]\nexpire-auto=n\n");
+        var sets = Make(s_plain, Seven).Read();
+
+        Assert.False(Change(s_plain, before, before, sets).Shortens);
+        Assert.Contains("20261220-000000F", Change(s_plain, before, File("full=4"), sets).Text);
+    }
+
+    [Fact]
     public void The_retention_of_another_place_says_nothing_about_the_sets()
     {
         var (before, after) = (File("full=4"), File("full=4"));

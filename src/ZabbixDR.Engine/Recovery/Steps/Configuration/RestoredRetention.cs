@@ -107,8 +107,8 @@ internal sealed record RestoredRetention(IReadOnlyList<RetentionFloor> Floors, I
             from other in present
             where other.Node == (repository.Host ?? other.Node) && other.Text.HasRepository(stanza, repository.Number)
                 && other.Text.InEffect(stanza, null, $"repo{repository.Number}-host") is null
-            select new RetentionFloor(
-                repository.Number, Retention.Installed(other.Text, stanza, repository.Number, "expire")))
+            let files = (other.Text, ConfigurationText.Parse(restored.Whole ?? ""))
+            select new RetentionFloor(repository.Number, Retention.Before(files, stanza, repository.Number, "expire")))
             .Distinct().ToList();
         var floors = inForce.Concat(repositories.Where(one => !one.KeepsBackups).Select(RetentionFloor.Of))
             .Where(floor => RetentionEdits.Of(restored, stanza, [floor]).Count > 0).ToList();
