@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Configuration.Compare;
+
 namespace ZabbixDR.Engine.Tests.Configuration.Compare;
 
 /// <summary>Comparisons of real files of this machine.</summary>
@@ -97,7 +99,7 @@ public sealed class ConfigurationComparisonTests
         var now = await here.BackUpAsync();
         here.Write("file", "newest\n");
 
-        var outcome = await here.Comparison.WithArchiveAsync(old, now, here.Nodes.All, 2, CancellationToken.None);
+        var outcome = await OfAllLines(here).WithArchiveAsync(old, now, here.Nodes.All, 2, CancellationToken.None);
 
         Assert.Equal(["pg-a", "pg-b"], outcome.Differences.Select(one => one.Node));
         Assert.All(outcome.Differences, one => Assert.Equal("@@ -1,1 +1,1 @@\n-old\n+new", one.Difference));
@@ -155,8 +157,12 @@ public sealed class ConfigurationComparisonTests
     private static async Task<IReadOnlyList<DrConfigurationDifference>> CompareAsync(
         LocalConfiguration here, string archive)
     {
-        var outcome = await here.Comparison.WithArchiveAsync(archive, null, here.Nodes.All, 2, CancellationToken.None);
+        var outcome = await OfAllLines(here).WithArchiveAsync(archive, null, here.Nodes.All, 2, CancellationToken.None);
         Assert.Empty(outcome.Failures);
         return outcome.Differences;
     }
+
+    // These files are of no known service, so their lines are shown only on request.
+    private static ConfigurationComparison OfAllLines(LocalConfiguration here) =>
+        new(here.Archives) { ShowsAllLines = true };
 }

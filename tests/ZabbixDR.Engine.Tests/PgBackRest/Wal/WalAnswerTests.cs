@@ -16,7 +16,7 @@ public sealed partial class WalAnswerTests : IDisposable
     private readonly StandInPrograms _programs = new();
 
     public WalAnswerTests() => _programs.Add(
-        "pgbackrest", """shift $(($# - 2)); cat "${0%/*}/$1" """);
+        "pgbackrest", """shift $(($# - 2)); echo 'WARN: invalid option'; cat "${0%/*}/$1" >"$2" """);
 
     public void Dispose() => _programs.Dispose();
 
