@@ -107,7 +107,7 @@ internal static class SimulatedChanges
 
         switch (program, arguments)
         {
-            case ("true", []):
+            case ("true", []) or ("pgbackrest", [.., "annotate"]):
                 return SimulatedLooks.Ok();
             case ("pgbackrest", [.., "repo-rm", var path]):
                 return node.Deployment.Repository.Remove(path);

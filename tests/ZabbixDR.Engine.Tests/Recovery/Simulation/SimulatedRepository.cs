@@ -36,6 +36,7 @@ internal sealed class SimulatedRepository(SimulatedDeployment world)
             SimulatedLooks.Ok($$$"""{"17-1/{{{Segment(1, 0)}}}":{"type":"file","size":1,"time":1}}"""),
         // Before an undo, the engine looks for newer timelines. No run that can be undone has archived one.
         [.., "repo-ls", "backup/zabbix-cluster" or "archive/zabbix-cluster"] => SimulatedLooks.Ok("{}"),
+        [.., "repo-get", var file] when file.EndsWith(".history", StringComparison.Ordinal) => SimulatedLooks.Ok(),
         [.., "info"] => SimulatedLooks.Ok(Info()),
         [.., var filter, "repo-ls", Archive] => SimulatedLooks.Ok(string.Concat(
             Named(filter["--filter=^".Length..]).Select(file => file.Split('/')[0] + "\n").Distinct())),
