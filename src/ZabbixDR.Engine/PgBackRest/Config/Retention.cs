@@ -102,7 +102,7 @@ internal sealed record Retention(int? Full, int? Days, int? Diff)
         return own with { Diff = own.Diff ?? other.Diff };
     }
 
-    /// <summary>The retention in force before a change of the files. If it ends expire-auto=n, there was none.</summary>
+    /// <summary>The retention before a change of the files. If that ends expire-auto=n, there was none.</summary>
     public static Retention Before(
         (ConfigurationText Before, ConfigurationText After) files, string stanza, int repository, string command)
     {

@@ -133,10 +133,7 @@ public sealed class GetPgBackRestBackupCommand : NamedCmdlet
             .Where(backup => !(Latest && backup.IsOutsideHistory && moment is null && Label is null))
             .OrderByDescending(backup => backup.StoppedAt);
         WriteObject(chosen.Take(Latest ? 1 : Last ?? int.MaxValue), enumerateCollection: true);
-        foreach (var failure in content.Failures)
-        {
-            WriteFailure(failure);
-        }
+        content.Failures.ToList().ForEach(failure => WriteFailure(failure));
     }
 
     // If a repository could not be read, the set may be there.
