@@ -40,7 +40,7 @@ compare_history() {
 # Takes the output of info, the recorded timeline and the server's own.
 is_left() {
     listing=$(eval "$repository_files --recurse --output=json '--filter=^$3[.]history|/($2|$3)[0-9A-F]{16}-'" \
-        "repo-ls $(archive_of "$1")") || return 1
+        "repo-ls $(archive_of "$1")") || { echo "ERROR: the archive cannot be listed. Nothing was expired." && exit 1; }
     printf '%s\n' "$listing" | tr '}' '\n' | awk -F '"time":' -v own="/$3" '
         { time = $2 + 0; segment = "at" substr($1, index($1, "/") + 9, 16) }
         /[.]history"/ || index($1, own) { now = time > now ? time : now }

@@ -152,6 +152,7 @@ public sealed partial class JobProgramTests
 
         File.WriteAllText(InFolder("info"), repository.Info);
         File.WriteAllText(InFolder("dry-run"), repository.DryRun);
+        File.WriteAllText(InFolder("listing"), "{}");
         File.WriteAllText(InFolder("history"), history.Insert(8, " 7711102339239284894").Replace('|', '\n'));
         _programs.Add(
             "pgbackrest",
