@@ -48,7 +48,7 @@ internal sealed class NodePipe : Stream
     /// <summary>Tells the reader that nothing more comes.</summary>
     public void End() => _buffers.Writer.Complete();
 
-    /// <summary>Gives the node up when nothing has arrived for some time.</summary>
+    /// <summary>Gives the node up when nothing has arrived for some time, unless the reader holds it back.</summary>
     /// <param name="patience">How long to wait for the next bytes.</param>
     /// <param name="over">Ends the watch.</param>
     public async Task WatchAsync(TimeSpan patience, CancellationToken over)
@@ -60,7 +60,7 @@ internal sealed class NodePipe : Stream
             while (await timer.WaitForNextTickAsync(over).ConfigureAwait(false))
             {
                 var now = Interlocked.Read(ref _count);
-                if (now != before)
+                if (now != before || _buffers.Reader.Count > 0)
                 {
                     before = now;
                     unchanged.Restart();
