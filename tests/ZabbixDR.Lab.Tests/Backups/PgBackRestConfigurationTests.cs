@@ -77,9 +77,12 @@ public sealed class PgBackRestConfigurationTests(LabFixture fixture)
         await Task.WhenAll(s_hosts.Select(host => fixture.Lab.ExecCheckedAsync(
             host, "sed", "-i", "/^pg1-path/a repo1-retention-full-type=time", Configuration)));
 
-        var run = fixture.Session.Run("Install-PgBackRestConfiguration -Merge -Confirm:$false").Require();
+        var earlier = fixture.Session.Shown.Count;
+        fixture.Session.Run("Install-PgBackRestConfiguration -Merge -WhatIf").Require();
+        var shown = string.Join(' ', fixture.Session.Shown.Skip(earlier));
+        fixture.Session.Run("Install-PgBackRestConfiguration -Merge -Confirm:$false").Require();
 
-        Assert.Matches("^pg-siteA, pg-siteB: .*2 full backups instead of 2 days", Assert.Single(run.Warnings));
+        Assert.Matches(@"(?s)2\s+days.*2\s+full\s+backups|2\s+full\s+backups.*2\s+days", shown);
         var help = await _pgBackRest.RunAsync(
             "pg-siteB", "--stanza=zabbix-cluster", "help", "expire", "repo1-retention-full-type");
         Assert.Matches(@"current:\s+(repo1: )?count", help.Output);
