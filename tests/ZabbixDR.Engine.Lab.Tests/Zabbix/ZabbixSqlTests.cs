@@ -2,7 +2,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
-using ZabbixDR.Engine.Recovery.PointInTime.Examination;
+using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Ids;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.ZabbixUndo.Values;

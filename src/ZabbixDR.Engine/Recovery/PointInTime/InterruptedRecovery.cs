@@ -1,7 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Recovery.PointInTime.Examination;
 using ZabbixDR.Engine.Recovery.PointInTime.Steps;
+using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;

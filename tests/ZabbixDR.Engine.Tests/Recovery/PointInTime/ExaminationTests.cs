@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Recovery.Acceptance;
-using ZabbixDR.Engine.Recovery.PointInTime.Examination;
+using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Ids;
 using ZabbixDR.Engine.Zabbix;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using ZabbixDR.Engine.Recovery.PointInTime.Examination;
+using ZabbixDR.Engine.Recovery.Steps.Examination;
 
 namespace ZabbixDR.Engine.Tests.Recovery.PointInTime;
 

@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Recovery.PointInTime.Examination;
+using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Zabbix;
 

@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.PointInTime.Examination;
+using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;

@@ -4,7 +4,7 @@ using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Recovery.Targets.Transactions;
 using ZabbixDR.Engine.Zabbix;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
+namespace ZabbixDR.Engine.Recovery.Steps.Examination;
 
 /// <summary>The changes of Zabbix's users that a recovery undoes, from the audit log of the database in use.</summary>
 internal static partial class UndoneChanges

@@ -3,7 +3,7 @@ using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
+namespace ZabbixDR.Engine.Recovery.Steps.Examination;
 
 /// <summary>The recovered data, compared with the data in use and with the installed Zabbix servers.</summary>
 /// <param name="Then">The recovered data.</param>

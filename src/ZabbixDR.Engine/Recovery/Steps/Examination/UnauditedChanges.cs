@@ -2,7 +2,7 @@ using System.Text.Json;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Zabbix;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
+namespace ZabbixDR.Engine.Recovery.Steps.Examination;
 
 /// <summary>
 /// The rows of Zabbix's configuration that a recovery undoes, and that no user's audit entry accounts for. A row has

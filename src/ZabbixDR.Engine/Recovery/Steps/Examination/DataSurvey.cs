@@ -2,7 +2,7 @@ using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Zabbix;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
+namespace ZabbixDR.Engine.Recovery.Steps.Examination;
 
 /// <summary>What a server has. The same is read from the recovered server and from the one in use.</summary>
 /// <param name="Tables">The tables of each database; null for a database that has not answered.</param>

@@ -2,7 +2,7 @@ using System.Globalization;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Zabbix;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
+namespace ZabbixDR.Engine.Recovery.Steps.Examination;
 
 /// <summary>
 /// How the databases of two servers differ, and the tables in them, by their names and PostgreSQL's estimates of their

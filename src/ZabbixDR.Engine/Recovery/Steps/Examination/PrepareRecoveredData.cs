@@ -1,11 +1,10 @@
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Recovery.PointInTime.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
+namespace ZabbixDR.Engine.Recovery.Steps.Examination;
 
 /// <summary>Keeps the recovered data from acting where the user does not want that.</summary>
 internal sealed record PrepareRecoveredData : StandaloneServerStep

@@ -1,4 +1,4 @@
-namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
+namespace ZabbixDR.Engine.Recovery.Steps.Examination;
 
 /// <summary>The error for a recovery that has ended without all that it was to bring back.</summary>
 public static class MissingData

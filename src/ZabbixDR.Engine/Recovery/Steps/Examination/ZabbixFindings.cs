@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
+namespace ZabbixDR.Engine.Recovery.Steps.Examination;
 
 /// <summary>Says in Zabbix's words what a recovery changes, and what will act in the recovered data.</summary>
 internal static class ZabbixFindings

@@ -2,7 +2,7 @@ using System.Text.Json;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
+namespace ZabbixDR.Engine.Recovery.Steps.Examination;
 
 /// <summary>A job of pg_partman, pg_cron or TimescaleDB that may delete data.</summary>
 /// <param name="Name">What it is, in words.</param>

@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
+namespace ZabbixDR.Engine.Recovery.Steps.Examination;
 
 /// <summary>What the user has chosen for the recovered data, and what the run has said would come back.</summary>
 /// <param name="HoldAlerts">Whether escalations and unsent alerts are held back.</param>
