@@ -45,6 +45,7 @@ internal sealed record CommitLoss(bool? IsPossible, string Why)
         // The commits of a server that Patroni does not compare with the others are lost with the primary.
         left = [.. left.Where(one => one == next || (state.MemberOf(one) is { } its && PromotionRules.IsInRace(its)))];
         var loss = state.Primary is { } primary ? Before(state, primary, next, left) : After(state, next, left);
+        loss = state.Primary is null ? loss.UnlessCutOff(state) : loss;
 
         // etcd names a host, whatever data it has now: that may be a restored backup, or an old image of its disk.
         loss = state.Primary is null ? loss.With(NewestData.Differences(state, next.Name)) : loss;
@@ -97,8 +98,18 @@ internal sealed record CommitLoss(bool? IsPossible, string Why)
         }
 
         var isBehind = differences.Exists(one => one is { Kind: WalFindingKind.Behind, IsOfPosition: false });
-        return new(null, why) { Difference = why, IsVouchedFor = IsPossible is false && !isBehind };
+        return new(null, why) { Difference = why, IsVouchedFor = IsVouchedFor && !isBehind };
     }
+
+    // Without a quorum, etcd's keys are as old as the last contact. The lost servers may have had the quorum, and have
+    // dropped this standby, promoted their own, or turned the strict mode off.
+    private CommitLoss UnlessCutOff(DeploymentState state) =>
+        IsPossible is false && state.Etcd.HasQuorum is not true && state.Servers.Any(one => !state.Answers(one.Name))
+            ? new(null, $"{Why}, but the lost site may have committed alone after it was cut off")
+            {
+                IsVouchedFor = true,
+            }
+            : this;
 
     // The primary itself knows best for whom it waits.
     private static CommitLoss Before(
@@ -179,18 +190,12 @@ internal sealed record CommitLoss(bool? IsPossible, string Why)
         return own > 0 && lead > own ? lead - own : null;
     }
 
-    // A site that was cut off before it was lost may have gone on alone. Its part of etcd knew that.
     private string Describe(DeploymentState state, ServerReading next, long? bytes)
     {
         var culture = CultureInfo.InvariantCulture;
         if (IsPossible is false)
         {
-            var until = state.MemberOf(next)?.DcsLastSeen is { UtcDateTime: var time }
-                ? time.ToString("u", culture)
-                : "the loss of the quorum";
-            return state.Etcd.HasQuorum is false
-                ? $"nothing up to {until}: {Why}. If the lost site kept running on its own, those commits are lost"
-                : $"nothing: {Why}";
+            return $"nothing: {Why}";
         }
 
         var what = state.Primary is null && next.Facts.Value?.LastReplayedCommit is { UtcDateTime: var last }

@@ -35,6 +35,7 @@ internal sealed record FailoverCandidate(
         .OrderBy(one => one.Obstacles.Count > 0 ? one.Obstacles[0].Kind : (ObstacleKind?)null)
         .ThenBy(one => state.Leftovers.Servers.Any(other => one.LacksCommitsOf(other, state)))
         .ThenBy(one => one.Loss.IsPossible switch { false => 0, null => 1, true => 2 })
+        .ThenByDescending(one => one.Loss.IsVouchedFor)
         .ThenByDescending(one => one.Unfit is not null || one.Unproven is not null)
         .ThenByDescending(one => state.Leftovers.Servers.Any(own => own.Name == one.Next.Name && own.RunsPatroni))
         .FirstOrDefault();

@@ -107,7 +107,7 @@ internal sealed class SampleAnswers(SampleDeployment sample)
             DbSize = 1 << 20,
             Quota = 2L << 30,
         };
-        return new(endpoint, new(members), hasQuorum ? new(keys) : new(null, Silence));
+        return new(endpoint, new(members), hasQuorum || sample.HasKeysWithoutQuorum ? new(keys) : new(null, Silence));
 
         EtcdMember Listed(string id, string? name) => new()
         {

@@ -43,6 +43,9 @@ internal sealed record SampleDeployment
 
     public long Lag { get; init; }
 
+    /// <summary>Whether etcd shows its keys without a quorum, as it does to a login by certificate.</summary>
+    public bool HasKeysWithoutQuorum { get; init; }
+
     /// <summary>Members of Patroni's dynamic configuration, as JSON.</summary>
     public string Config { get; init; } = "";
 

@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
+using ZabbixDR.Engine.Recovery.Steps.Hooks;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
@@ -21,6 +22,9 @@ namespace ZabbixDR.Engine.Recovery.Failover;
 public static class FailoverPlan
 {
     internal const StateParts Parts = StateParts.Etcd | StateParts.Zabbix;
+    private const string SaveLostCommits = "The lost site may have commits that this one lacks. If it comes back, copy "
+        + "its PostgreSQL data directory before Patroni starts there: the rewind discards them.";
+
     private const string KeepFenced =
         "keep the fence, and let nobody work there, until you follow \"The site comes back\" in site-lost.md.";
 
@@ -99,6 +103,7 @@ public static class FailoverPlan
             ToDo =
             [
                 .. NameList.ByText(off.Select(node => ((string?)node.Name, KeepFenced))),
+                .. failover is { HasEveryCommit: false, Repair: not null } ? [SaveLostCommits] : Array.Empty<string>(),
                 .. OldMembers.ToBringBack(repair?.Others ?? []),
                 .. repair?.ToDo ?? [],
             ],

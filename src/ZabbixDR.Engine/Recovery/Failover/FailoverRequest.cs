@@ -66,7 +66,7 @@ public sealed record FailoverRequest(string To, IReadOnlyCollection<string> Fenc
             .ConfigureAwait(false);
         var left = promote.Servers.Select(state.Server).ToList();
         return CommitLoss.Of(state, left[0], left) is ({ IsPossible: true } or { Difference: not null }) and var loss
-            ? new ResumeLoss(loss.Text, ExceedsConsent: promote.HasEveryCommit)
+            ? new ResumeLoss(loss.Text, ExceedsConsent: promote.HasEveryCommit || !(Force || loss.IsVouchedFor))
             : null;
     }
 }

@@ -46,6 +46,16 @@ public sealed class FailoverPlanTests
     }
 
     [Fact]
+    public void Without_a_quorum_a_synchronous_standby_is_promoted_but_its_loss_is_not_known()
+    {
+        var draft = Draft(Healthy.WithoutSite("A") with { HasKeysWithoutQuorum = true }, "A");
+
+        var promotion = draft.Steps.OfType<PromoteSurvivor>().Single();
+        Assert.Equal((false, true), (promotion.HasEveryCommit, promotion.MayLackCommits));
+        Assert.StartsWith("not known", draft.Loses, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_second_etcd_cluster_is_refused()
     {
         Assert.Equal("EtcdSplit", Refusal(() => Draft(TwoEtcdClusters)));
