@@ -17,8 +17,8 @@ internal static class HistoryAdvice
 
     /// <summary>How the primary keeps its data. Only a standby that follows it can begin a new timeline.</summary>
     public static string Keep(DeploymentState state) => HasFollower(state)
-        ? "Run Invoke-PatroniSwitchover, which starts a new timeline. Then take a full backup, and rebuild "
-            + $"{state.Primary} with Reset-PatroniMember -DiscardWal."
+        ? "Run Invoke-PatroniSwitchover -AcceptWalGap, which starts a new timeline. Then take a full backup, and "
+            + $"rebuild {state.Primary} with Reset-PatroniMember -DiscardWal."
         : $"{NewPath} Then take a full backup.";
 
     public static string Choices(DeploymentState state, ArchiveConflict conflict) =>

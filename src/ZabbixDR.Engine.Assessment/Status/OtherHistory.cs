@@ -37,7 +37,7 @@ internal static class OtherHistory
         {
             Cause = HistoryAdvice.Cause(conflict),
             Decision = HistoryAdvice.Choices(state, conflict),
-            Next = isForeign ? new CmdletCall("Invoke-PatroniSwitchover") : HistoryAdvice.Recover,
+            Next = isForeign ? new CmdletCall("Invoke-PatroniSwitchover").With("AcceptWalGap") : HistoryAdvice.Recover,
         };
     }
 }

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Recovery.Failover;
+using ZabbixDR.Engine.Recovery.Steps.Hooks;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Status;

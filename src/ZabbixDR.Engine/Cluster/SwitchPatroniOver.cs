@@ -7,7 +7,7 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Cluster;
 
 /// <summary>A switchover: hands leadership to another member while both are healthy.</summary>
-public sealed class SwitchPatroniOver
+internal sealed class SwitchPatroniOver
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
     private readonly DeploymentSession _deployment;
@@ -45,6 +45,9 @@ public sealed class SwitchPatroniOver
     /// <summary>The node of the member that becomes the leader.</summary>
     internal string CandidateNode => _candidate.Node.Name;
 
+    /// <summary>The cluster, as Patroni reported it.</summary>
+    internal PatroniCluster Cluster => _cluster;
+
     /// <summary>Finds the primary and the candidate, and checks that it can take over. Changes nothing.</summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="candidate">The member that becomes the leader; null for the one with the least lag.</param>
@@ -53,7 +56,7 @@ public sealed class SwitchPatroniOver
     /// <c>CandidateUnfit</c>, <c>CandidateCannotServe</c>, <c>NoCandidate</c>, <c>LeaderUnclear</c>,
     /// <c>PatroniMemberUnknown</c>, and those of <see cref="FindPrimary"/>.
     /// </exception>
-    public static Task<SwitchPatroniOver> PrepareAsync(
+    internal static Task<SwitchPatroniOver> PrepareAsync(
         DeploymentSession deployment, string? candidate, CancellationToken cancellation) =>
         PrepareAsync(deployment, candidate, willBeSynchronous: false, cancellation);
 
@@ -89,38 +92,7 @@ public sealed class SwitchPatroniOver
             .TryAsync(() => DatabaseSoftware.ReadAsync(deployment.Postgres, node, cancellation)).ConfigureAwait(false);
     }
 
-    /// <summary>
-    /// Switches over, waits until PostgreSQL on the candidate is the primary and the old leader is its replica, and
-    /// measures the outage.
-    /// </summary>
-    /// <param name="permit">The permission for the change.</param>
-    /// <param name="timeLimit">
-    /// The longest wait. The time needed grows with what the old leader writes when it stops.
-    /// </param>
-    /// <param name="progress">Receives what the switchover waits for.</param>
-    /// <param name="cancellation">Ends the wait; the switchover goes on.</param>
-    /// <exception cref="DrException">
-    /// Those of <see cref="PatroniChanges"/>; <c>NewPrimaryUnproven</c>, <c>OldLeaderNotBack</c>;
-    /// <c>SeveralPrimaries</c>; <c>RunHoldsNode</c>.
-    /// </exception>
-    public async Task<PatroniSwitchover> RunAsync(
-        ChangePermit permit,
-        TimeSpan timeLimit,
-        IProgress<OperationProgress> progress,
-        CancellationToken cancellation)
-    {
-        var work = await PatroniWork.BeginAsync(_deployment, Nodes, permit, 2 * timeLimit, cancellation)
-            .ConfigureAwait(false);
-        await using (work.ConfigureAwait(false))
-        {
-            var clock = ElapsedTimer.StartNew();
-            var result = await RunAsync(work.Changes, timeLimit, progress, cancellation).ConfigureAwait(false);
-            await OldLeaderBackAsync(timeLimit, progress, cancellation).ConfigureAwait(false);
-            return result with { Elapsed = clock.Elapsed };
-        }
-    }
-
-    /// <summary>Switches over for a run, which holds the lock already and waits for the old leader itself.</summary>
+    /// <summary>Switches over, waits until the candidate is the primary, and measures the outage.</summary>
     internal async Task<PatroniSwitchover> RunAsync(
         PatroniChanges changes,
         TimeSpan timeLimit,
@@ -196,7 +168,8 @@ public sealed class SwitchPatroniOver
         return primary?.Node.Name == _candidate.Node.Name ? primary : throw NewPrimaryUnproven(limit, failure);
     }
 
-    private async Task OldLeaderBackAsync(
+    /// <summary>Waits until the old leader streams from the new one.</summary>
+    internal async Task OldLeaderBackAsync(
         TimeSpan limit, IProgress<OperationProgress> progress, CancellationToken cancellation)
     {
         var back = await PatroniTarget.UntilAsync(

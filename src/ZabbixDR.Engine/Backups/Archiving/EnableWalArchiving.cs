@@ -299,9 +299,10 @@ public sealed class EnableWalArchiving : IWalArchiving
         }
     }
 
-    private async Task<SwitchPatroniOver> PrepareSwitchoverAsync(CancellationToken cancellation)
+    private async Task<GuardedSwitchover> PrepareSwitchoverAsync(CancellationToken cancellation)
     {
-        var prepare = () => DrException.TryAsync(() => SwitchPatroniOver.PrepareAsync(_deployment, null, cancellation));
+        var prepare = () => DrException.TryAsync(() => GuardedSwitchover.PrepareAsync(
+            _deployment, null, acceptsLoss: false, acceptsWalGap: false, cancellation));
         var (switchover, failure) = await Poll.UpTo(s_pause).For(s_settling)
             .UntilAsync(prepare, attempt => attempt.Value is not null, cancellation).ConfigureAwait(false);
         return switchover ?? throw failure!;

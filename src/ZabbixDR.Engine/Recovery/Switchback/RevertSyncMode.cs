@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Prerequisites;

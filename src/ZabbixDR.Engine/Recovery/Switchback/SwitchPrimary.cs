@@ -106,32 +106,15 @@ internal sealed record SwitchPrimary : NodeStep
             throw;
         }
 
-        throw StandbyNotSynchronized();
+        throw TemporarySyncMode.StandbyNotSynchronized(CandidateNode, Candidate, TimeLimit / 2);
     }
 
-    // Half of the limit leaves time to set the mode back. After an interruption, the candidate may lead already.
+    // Half of the limit leaves time to set the mode back.
     private async Task<bool> MakeSynchronousAsync(TemporarySyncMode mode, CancellationToken cancellation)
     {
         await PatchAsync(mode.Patch, cancellation).ConfigureAwait(false);
-        return await Poll.UpTo(s_pause).For(TimeLimit / 2).UntilAsync(IsReadyAsync, cancellation).ConfigureAwait(false);
-
-        async Task<bool> IsReadyAsync()
-        {
-            var cluster = await Deployment.Patroni.GetClusterAsync(cancellation).ConfigureAwait(false);
-            return cluster.Leader == Candidate || (cluster.SyncStandbys.Contains(Candidate)
-                && (cluster.SynchronousMode != PatroniSynchronousMode.Quorum
-                    || await IsInEachQuorumAsync().ConfigureAwait(false)));
-        }
-
-        // Patroni's API lists the members of a quorum, but not how many of them a commit needs.
-        async Task<bool> IsInEachQuorumAsync()
-        {
-            const string Names = "synchronous_standby_names";
-            var (settings, _) = await DrException
-                .TryAsync(() => Deployment.Postgres.GetSettingsAsync(Seen, [Names], cancellation))
-                .ConfigureAwait(false);
-            return settings is not null && TemporarySyncMode.WaitsFor(settings[Names], Candidate);
-        }
+        return await TemporarySyncMode.WaitAsync(Deployment, Seen, Candidate, TimeLimit / 2, cancellation)
+            .ConfigureAwait(false);
     }
 
     private async Task PatchAsync(string patch, CancellationToken cancellation)
@@ -174,12 +157,4 @@ internal sealed record SwitchPrimary : NodeStep
             .UntilAsync(find, attempt => attempt.Value is not null, cancellation).ConfigureAwait(false);
         return primary?.Node.Name;
     }
-
-    /// <error>The standby did not become synchronous for the failback, so the primary was not switched.</error>
-    private DrException StandbyNotSynchronized() => DrException.Of(
-        DrErrorKind.Precondition,
-        CandidateNode,
-        $"Making {Candidate} a synchronous standby",
-        $"it did not catch up with {Leader} within {(TimeLimit / 2).TotalSeconds:0} s",
-        "The primary was not switched, and Patroni's settings are as before. Check Get-PgReplicationStatus.");
 }

@@ -7,11 +7,9 @@ namespace ZabbixDR.Engine.Recovery.Switchback;
 /// <param name="Standbys">The standbys, as the primary has them.</param>
 /// <param name="Cluster">Patroni's members and mode.</param>
 /// <param name="Configuration">Patroni's dynamic configuration.</param>
-/// <param name="IsArchivingFailing">Whether the primary fails to archive its WAL.</param>
 /// <param name="Switchover">The switchover to the site's best standby, or why it cannot begin.</param>
 internal sealed record SwitchbackFacts(
     IReadOnlyList<PgStandby> Standbys,
     PatroniCluster Cluster,
     JsonObject Configuration,
-    bool IsArchivingFailing,
     Fact<SwitchPatroniOver> Switchover);

@@ -6,6 +6,7 @@ using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Patroni.Promotion;
+using ZabbixDR.Engine.Recovery.Steps.Hooks;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
@@ -19,9 +20,6 @@ namespace ZabbixDR.Engine.Recovery.Switchback;
 public static class SwitchbackPlan
 {
     internal const StateParts Parts = StateParts.Etcd | StateParts.ServerRoles;
-
-    // The new primary must replay this before it takes writes: one WAL segment of the usual size.
-    private const long MostLag = 16 * 1024 * 1024;
 
     /// <summary>Checks that the site can take over without the loss of a commit, and makes the plan.</summary>
     /// <param name="deployment">The deployment.</param>
@@ -46,7 +44,7 @@ public static class SwitchbackPlan
         var facts = primary.Definition.Site == site
             ? null
             : await ReadFactsAsync(deployment, site, primary, cancellation).ConfigureAwait(false);
-        return Draft(deployment, state, facts, request).ToPlan(deployment, run, request);
+        return Draft(deployment, state, facts, request, run).ToPlan(deployment, run, request);
     }
 
     /// <summary>
@@ -54,20 +52,18 @@ public static class SwitchbackPlan
     /// site already.
     /// </summary>
     internal static PlanDraft Draft(
-        DeploymentSession deployment, DeploymentState state, SwitchbackFacts? facts, SwitchbackRequest request)
+        DeploymentSession deployment, DeploymentState state, SwitchbackFacts? facts, SwitchbackRequest request,
+        string run)
     {
         var site = SiteNames.Require(state.Topology, request.To);
         var primary = RequirePrimary(deployment, state, site);
         if (facts is not null)
         {
             ChooseStandby(state.Topology, facts.Standbys, facts.Cluster, site);
-            if (facts.IsArchivingFailing || facts.Switchover.Value is null)
-            {
-                throw facts.IsArchivingFailing ? ArchivingFails(primary.Node, site) : facts.Switchover.Unknown!;
-            }
+            _ = facts.Switchover.Value ?? throw facts.Switchover.Unknown!;
         }
 
-        var steps = Steps(deployment, site, facts, request.TimeLimit);
+        var steps = Steps(deployment, site, facts, request.TimeLimit, run);
         return new PlanDraft($"Move the service to site {site}", [.. steps])
         {
             Observed = [new("primary", $"{primary.Node.Name}, timeline {primary.Timeline}")],
@@ -76,7 +72,7 @@ public static class SwitchbackPlan
 
     /// <summary>The procedure: all steps, in order.</summary>
     internal static IEnumerable<DrPlanStep> Steps(
-        DeploymentSession deployment, string site, SwitchbackFacts? facts, TimeSpan timeLimit)
+        DeploymentSession deployment, string site, SwitchbackFacts? facts, TimeSpan timeLimit, string run)
     {
         if (facts is { Switchover.Value: { } switchover, Cluster: var cluster })
         {
@@ -105,6 +101,12 @@ public static class SwitchbackPlan
         {
             yield return MoveZabbixServer.Plan(site, timeLimit);
         }
+
+        // 4. Redirect the users, whom a failover has sent to the other site.
+        if (RunHook.DnsUpdate(deployment.Topology.Hooks, site, run) is { } hook)
+        {
+            yield return hook;
+        }
     }
 
     private static PrimaryNode RequirePrimary(DeploymentSession deployment, DeploymentState state, string site)
@@ -121,18 +123,13 @@ public static class SwitchbackPlan
         var cluster = await deployment.Patroni.GetClusterAsync(cancellation).ConfigureAwait(false);
         var standby = ChooseStandby(deployment.Topology, standbys, cluster, site);
         var configuration = await deployment.Patroni.GetConfigurationAsync(primary, cancellation).ConfigureAwait(false);
-        var archiver = await deployment.Postgres.GetArchiverAsync(primary, cancellation).ConfigureAwait(false);
         var switchover = await DrException.TryAsync(PrepareAsync).ConfigureAwait(false);
-        return new(standbys, cluster, configuration, archiver.IsFailing, switchover);
+        return new(standbys, cluster, configuration, switchover);
 
         async Task<SwitchPatroniOver> PrepareAsync()
         {
-            if (deployment.Topology.PgBackRest is not null)
-            {
-                var backups = await ConcurrentBackupCheck.ReadAsync(deployment, cancellation).ConfigureAwait(false);
-                backups.RequireNone($"Failing back to site {site}");
-                await ReadLostFiles.RequireNoneAsync(deployment, standby.Node!, cancellation).ConfigureAwait(false);
-            }
+            await GuardedSwitchover.RequireAsync(deployment, primary, standby, acceptsWalGap: false, cancellation)
+                .ConfigureAwait(false);
 
             // It checks the standby's state and timeline, as Patroni reports them.
             return await SwitchPatroniOver.PrepareAsync(deployment, standby.Name, willBeSynchronous: true, cancellation)
@@ -151,11 +148,12 @@ public static class SwitchbackPlan
             where standby.State == PgReplicationState.Streaming
             join member in cluster.Members on standby.Name equals member.Name
             where PromotionRules.CanBeSynchronous(member)
-            orderby PromotionRules.Limitation(member) is not null, standby.ReplayLagBytes > MostLag,
+            orderby PromotionRules.Limitation(member) is not null, standby.ReplayLagBytes > GuardedSwitchover.MostLag,
                 !cluster.SyncStandbys.Contains(member.Name), member.FailoverPriority descending, member.Name
             select standby;
         var best = ranked.FirstOrDefault() ?? throw SiteNotSynchronous(site, there, cluster);
-        return best.ReplayLagBytes > MostLag ? throw StandbyBehind(best) : best;
+        GuardedSwitchover.RequireStreaming(best);
+        return best;
     }
 
     /// <error>The site has no standby that is synchronous, or can be made so for the failback.</error>
@@ -167,8 +165,9 @@ public static class SwitchbackPlan
             ? $"{standby.Name}: its tags keep it from being synchronous"
             : $"{standby.Name}: {standby.Reason ?? standby.State?.ToString()}");
         var remedy = barred is [var tagged, ..]
-            ? $"Remove nosync, sync_priority or nostream from its tags. Or run Invoke-PatroniSwitchover {tagged} (it "
-                + $"loses commits if the standby disconnects), and then Invoke-DrSwitchback {site} to move Zabbix."
+            ? $"Remove nosync, sync_priority or nostream from its tags. Or run Invoke-PatroniSwitchover {tagged} "
+                + $"-AcceptLoss (it loses commits if the standby disconnects), and then Invoke-DrSwitchback {site} "
+                + "to move Zabbix."
             : "Get-PgReplicationStatus must show a standby there as Streaming. Get-DrScenario shows how to get one.";
         return DrException.Refusal(
             DrErrorKind.Precondition,
@@ -178,20 +177,4 @@ public static class SwitchbackPlan
             remedy)
             .Advising(RepairCmdlets.Switchover);
     }
-
-    /// <error>The standby has too much WAL to replay for the failback.</error>
-    private static DrException StandbyBehind(PgStandby standby) => DrException.Refusal(
-        DrErrorKind.Precondition,
-        standby.Node,
-        "Checking the standby's lag",
-        $"it has to replay {ByteSize.ToText(standby.ReplayLagBytes!.Value)} before it can accept writes",
-        "Wait until Get-PgReplicationStatus shows less lag.");
-
-    /// <error>The primary does not archive its WAL, so the failback is refused.</error>
-    private static DrException ArchivingFails(INode primary, string site) => DrException.Refusal(
-        DrErrorKind.Precondition,
-        primary.Name,
-        $"Failing back to site {site}",
-        "the primary does not archive its WAL, and would wait for archiving when it stops",
-        "Find the cause with Debug-DrDeployment.");
 }

@@ -1,6 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
-using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
@@ -14,6 +14,9 @@ namespace ZabbixDR.Commands.Cluster;
 /// and must not be behind by more than maximum_lag_on_failover. It must be on the same timeline and must not have the
 /// tag nofailover. In synchronous mode, it must be a synchronous standby. The command also refuses while a recovery run
 /// holds either node (RunHoldsNode).</para>
+/// <para>No commit is lost: the primary itself must see the new leader streaming (CandidateMayLackCommits), and an
+/// asynchronous one is made synchronous for the switchover. The command refuses while archiving fails (ArchivingFails)
+/// or a backup runs (LockHeld).</para>
 /// <para>It returns when PostgreSQL itself confirms the new primary and the old one streams from it. Outage is the
 /// maximum time in which no server accepted writes, measured by repeated queries to both servers.</para>
 /// </remarks>
@@ -51,13 +54,22 @@ public sealed class InvokePatroniSwitchoverCommand : DeploymentCmdlet
     [ValidateNotNull]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromMinutes(5);
 
+    /// <summary>Lets a member take over whose tags keep it from being synchronous. It may lack commits.</summary>
+    [Parameter]
+    public SwitchParameter AcceptLoss { get; set; }
+
+    /// <summary>Switches over although the primary fails to archive its WAL. Take a full backup afterwards.</summary>
+    [Parameter]
+    public SwitchParameter AcceptWalGap { get; set; }
+
     /// <inheritdoc/>
     protected override bool TakesOneInput => true;
 
     /// <inheritdoc/>
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
-        var switchover = await SwitchPatroniOver.PrepareAsync(Deployment, Candidate, cancellation);
+        var switchover = await GuardedSwitchover.PrepareAsync(
+            Deployment, Candidate, AcceptLoss, AcceptWalGap, cancellation);
         const string Action = "Switch over: no server accepts writes for a few seconds";
         if (AskToChange($"{switchover.Leader} → {switchover.Candidate}", Action) is not { } permit)
         {

@@ -37,8 +37,8 @@ public sealed class SwitchbackSimulationTests : PlanSimulation
         var cluster = await world.Session.Patroni.GetClusterAsync(CancellationToken.None);
         var request = new SwitchbackRequest("B", TimeSpan.FromHours(1));
         var switchover = await SwitchPatroniOver.PrepareAsync(world.Session, "pg-b", CancellationToken.None);
-        var facts = new SwitchbackFacts([], cluster, world.Patroni.Settings, false, (switchover, null));
-        var steps = SwitchbackPlan.Steps(world.Session, request.To, facts, request.TimeLimit);
+        var facts = new SwitchbackFacts([], cluster, world.Patroni.Settings, (switchover, null));
+        var steps = SwitchbackPlan.Steps(world.Session, request.To, facts, request.TimeLimit, Run);
         return SimulatedPlans.Plan(world.Session, Run, request, "Fail back", [.. steps]);
     }
 

@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Switchback;
 using ZabbixDR.Engine.Runs.Plans;
@@ -20,14 +22,18 @@ public sealed class SwitchbackPlanTests
     [Theory]
     [InlineData(PgReplicationState.Catchup, 0, "SiteNotSynchronous")]
     [InlineData(PgReplicationState.Streaming, 17 << 20, "StandbyBehind")]
-    [InlineData(PgReplicationState.Streaming, 0, "ArchivingFails")]
     public void A_move_that_could_lose_commits_or_hang_is_refused(PgReplicationState state, long lag, string id)
     {
         var standby = Standby(A) with { State = state, ReplayLagBytes = lag };
-        var facts = new SwitchbackFacts([standby], Cluster(Member(A)), [], IsArchivingFailing: true, default);
+        var facts = new SwitchbackFacts([standby], Cluster(Member(A)), [], default);
 
         Assert.Equal(id, Refusal(() => Draft(Healthy with { Leader = B }, facts)));
     }
+
+    [Fact]
+    public void No_switchover_goes_to_a_standby_from_which_the_primary_has_no_connection() => Assert.Equal(
+        "CandidateMayLackCommits",
+        Assert.Throws<DrException>(() => GuardedSwitchover.RequireStreaming(Standby(A) with { State = null })).Id);
 
     [Fact]
     public void Of_two_asynchronous_standbys_one_is_chosen_that_Patroni_would_promote()
@@ -104,5 +110,5 @@ public sealed class SwitchbackPlanTests
     };
 
     internal static PlanDraft Draft(DeploymentState state, SwitchbackFacts? facts) => SwitchbackPlan.Draft(
-        Session, state.Only(SwitchbackPlan.Parts), facts, new SwitchbackRequest("A", TimeSpan.FromMinutes(1)));
+        Session, state.Only(SwitchbackPlan.Parts), facts, new SwitchbackRequest("A", TimeSpan.FromMinutes(1)), Run);
 }

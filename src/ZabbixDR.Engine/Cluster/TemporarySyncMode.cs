@@ -1,8 +1,10 @@
 using System.Text.Json.Nodes;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Postgres;
 
-namespace ZabbixDR.Engine.Recovery.Switchback;
+namespace ZabbixDR.Engine.Cluster;
 
 /// <summary>
 /// Patroni's settings that make every standby synchronous for a switchover. A stopping primary sends its last WAL only
@@ -41,6 +43,40 @@ internal sealed record TemporarySyncMode(string Patch, string Original)
             patch.Select(setting => KeyValuePair.Create(setting.Key, configuration[setting.Key]?.DeepClone())));
         return new(patch.ToJsonString(), original.ToJsonString());
     }
+
+    /// <summary>Waits until each commit needs the candidate. After an interruption, it may lead already.</summary>
+    /// <returns>False if that has not happened within the limit.</returns>
+    public static Task<bool> WaitAsync(
+        DeploymentSession deployment, INode leader, string candidate, TimeSpan limit, CancellationToken cancellation)
+    {
+        return Poll.UpTo(TimeSpan.FromMilliseconds(500)).For(limit).UntilAsync(IsReadyAsync, cancellation);
+
+        async Task<bool> IsReadyAsync()
+        {
+            var cluster = await deployment.Patroni.GetClusterAsync(cancellation).ConfigureAwait(false);
+            return cluster.Leader == candidate || (cluster.SyncStandbys.Contains(candidate)
+                && (cluster.SynchronousMode != PatroniSynchronousMode.Quorum
+                    || await IsInEachQuorumAsync().ConfigureAwait(false)));
+        }
+
+        // Patroni's API lists the members of a quorum, but not how many of them a commit needs.
+        async Task<bool> IsInEachQuorumAsync()
+        {
+            const string Names = "synchronous_standby_names";
+            var (settings, _) = await DrException
+                .TryAsync(() => deployment.Postgres.GetSettingsAsync(leader, [Names], cancellation))
+                .ConfigureAwait(false);
+            return settings is not null && WaitsFor(settings[Names], candidate);
+        }
+    }
+
+    /// <error>The standby did not become synchronous for the switchover, so the primary was not switched.</error>
+    public static DrException StandbyNotSynchronized(string node, string candidate, TimeSpan limit) => DrException.Of(
+        DrErrorKind.Precondition,
+        node,
+        $"Making {candidate} a synchronous standby",
+        $"it did not catch up with the leader within {limit.TotalSeconds:0} s",
+        "The primary was not switched, and Patroni's settings are as before. Check Get-PgReplicationStatus.");
 
     public bool IsRevertedIn(JsonObject configuration) =>
         PatroniJson.Object(Original)!.All(setting => JsonNode.DeepEquals(setting.Value, configuration[setting.Key]));

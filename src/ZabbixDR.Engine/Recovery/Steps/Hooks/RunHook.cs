@@ -4,7 +4,7 @@ using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Prerequisites;
 using ZabbixDR.Engine.Runs.Waits;
 
-namespace ZabbixDR.Engine.Recovery.Failover;
+namespace ZabbixDR.Engine.Recovery.Steps.Hooks;
 
 /// <summary>
 /// Runs a hook of the topology on this machine, with the site and the run as arguments. The command itself always comes
@@ -34,7 +34,7 @@ internal sealed record RunHook : RunStep
         site,
         run,
         $"Redirect the users to site {site} with your own command",
-        "The frontend of the lost site does not answer any more.");
+        "The service runs at that site now.");
 
     /// <summary>Notifies people.</summary>
     public static RunHook? Notify(HookSettings? hooks, string site, string run) => Plan(
