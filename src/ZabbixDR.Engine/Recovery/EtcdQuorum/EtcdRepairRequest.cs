@@ -40,7 +40,8 @@ public sealed record EtcdRepairRequest(string? Survivor, IReadOnlyCollection<str
                 "until etcd has a quorum and Patroni has a leader",
                 QuorumToRepair.Rollback)
             {
-                Loses = $"changes in etcd that {survivor} has not received",
+                Loses = $"changes in etcd that {survivor} has not received; and if the primary is lost, the commits "
+                    + "that the standby lacks which Patroni then promotes",
                 Down = (plan.First<DrPlanStep>(), plan.First<WaitForPatroniLeader>()),
                 Phases =
                 [

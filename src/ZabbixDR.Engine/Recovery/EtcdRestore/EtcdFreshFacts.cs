@@ -70,7 +70,7 @@ internal sealed record EtcdFreshFacts(
         return facts with
         {
             IsPatroniLockedOut = lost.Length > 0 && !lost.Contains(false),
-            AreUsersOutdated = !request.Force && content is not null
+            AreUsersOutdated = content is not null
                 && await CompareUsersAsync(deployment, healthy, content, cancellation).ConfigureAwait(false),
             OtherKeys = await deployment.Etcd
                 .WithAsync(healthy, member => EtcdKeys.OutsideAsync(member, folder, cancellation), cancellation)

@@ -18,15 +18,7 @@ public static class EtcdFreshPlan
     /// Reads the state of the deployment and makes the plan. Refuses a run that cannot succeed. Changes nothing.
     /// </summary>
     /// <param name="deployment">The deployment.</param>
-    /// <param name="snapshot">
-    /// The absolute path of the snapshot with the users, roles and passwords, on this machine; null for the newest one
-    /// that is kept here, if any.
-    /// </param>
-    /// <param name="force">
-    /// True to lose the keys of other applications than Patroni, to accept outdated users from the snapshot, or to
-    /// continue without a snapshot.
-    /// </param>
-    /// <param name="leader">The server that will be the primary; null for the one with the newest data.</param>
+    /// <param name="request">The user's request. Without a snapshot, the newest one is used.</param>
     /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>EtcdServesOthers</c>, <c>EtcdKeysUnknown</c>, <c>FreshNeedsSnapshot</c>, <c>SnapshotUsersOld</c>,
@@ -34,9 +26,9 @@ public static class EtcdFreshPlan
     /// and those of <see cref="EtcdRestorePlan"/>.
     /// </exception>
     public static Task<DrPlan> MakeAsync(
-        DeploymentSession deployment, string? snapshot, bool force, string? leader, CancellationToken cancellation)
+        DeploymentSession deployment, EtcdFreshRequest request, CancellationToken cancellation)
     {
-        var request = new EtcdFreshRequest(snapshot ?? FindNewestSnapshot(deployment), force) { Leader = leader };
+        request = request with { Snapshot = request.Snapshot ?? FindNewestSnapshot(deployment) };
         return MakeAsync(deployment, request, RunIdentity.NewId(Clock.Now), cancellation);
     }
 
@@ -53,7 +45,7 @@ public static class EtcdFreshPlan
             ? await SnapshotToRestore.CheckAsync(path, request.Force, cancellation).ConfigureAwait(false)
             : default;
         var state = await EtcdRestorePlan.ReadStateAsync(deployment, cancellation).ConfigureAwait(false);
-        RequireReplaceable(state, snapshot.Content, request.Force);
+        RequireReplaceable(state, snapshot.Content, request.Accepted);
         var facts = await EtcdFreshFacts.ReadAsync(deployment, state, snapshot, request, run, cancellation)
             .ConfigureAwait(false);
         return Draft(deployment, state, facts, request, run).ToPlan(deployment, run, request);
@@ -63,14 +55,15 @@ public static class EtcdFreshPlan
     internal static PlanDraft Draft(
         DeploymentSession deployment, DeploymentState state, EtcdFreshFacts facts, EtcdFreshRequest request, string run)
     {
-        var (content, members, force) = (facts.Content, facts.Members, request.Force);
-        RequireReplaceable(state, content, force);
-        if (facts is { AreUsersOutdated: true, IsPatroniLockedOut: false } && !force)
+        var (content, members, accepted) = (facts.Content, facts.Members, request.Accepted);
+        RequireReplaceable(state, content, accepted);
+        if (facts is { AreUsersOutdated: true, IsPatroniLockedOut: false }
+            && !accepted.HasFlag(EtcdRestoreRisks.OldUsers))
         {
             throw EtcdFreshErrors.SnapshotUsersOld(content!, state.HealthyEtcdMember()!);
         }
 
-        var keys = RequireNoOtherKeys(DcsKeys.Folder(state.Topology.Patroni!), facts, force);
+        var keys = RequireNoOtherKeys(DcsKeys.Folder(state.Topology.Patroni!), facts, request);
         var patronis = Array.ConvertAll(facts.Patronis, unit => unit.In(state));
         var seed = facts.Seed.Value;
         if (seed is { Source: { } file })
@@ -81,7 +74,7 @@ public static class EtcdFreshPlan
 
         if (content is not null)
         {
-            SnapshotFit.Require(deployment, content, RestoreLeader.WithDatabases(state, patronis), force);
+            SnapshotFit.Require(deployment, content, RestoreLeader.WithDatabases(state, patronis), accepted);
             SnapshotFit.RequireReadable(content, members[0].Node.Name, members[0].ToolVersion);
         }
 
@@ -168,33 +161,34 @@ public static class EtcdFreshPlan
     }
 
     // While etcd answers, its users must be kept, and only a snapshot has their passwords.
-    private static void RequireReplaceable(DeploymentState state, EtcdSnapshotCheck? content, bool force)
+    private static void RequireReplaceable(DeploymentState state, EtcdSnapshotCheck? content, EtcdRestoreRisks accepted)
     {
         state.RequireEtcdCredentials();
         state.RequireOneUsedEtcdCluster("Planning a fresh etcd cluster");
-        EtcdRestorePlan.RequireAgreements(state, content, force);
+        EtcdRestorePlan.RequireAgreements(state, content, accepted);
         if (content is null && state.HealthyEtcdMember() is { } healthy)
         {
             throw EtcdFreshErrors.FreshNeedsSnapshot(healthy);
         }
 
-        if (!force)
+        if (!accepted.HasFlag(EtcdRestoreRisks.LoginRefused))
         {
             EtcdAccess.RequireLogin(state);
         }
     }
 
     // A fresh cluster would lack the keys of other applications. Returns what was found, as the plan shows it.
-    private static string RequireNoOtherKeys(string folder, EtcdFreshFacts facts, bool force)
+    private static string RequireNoOtherKeys(string folder, EtcdFreshFacts facts, EtcdFreshRequest request)
     {
         var others = facts.OtherKeys ?? facts.Content?.Folders.Where(one => !IsIn($"{folder}/", one)).ToList();
         var place = facts.OtherKeys is null ? "the snapshot" : "etcd";
         return others switch
         {
             [] => $"in {place} all under {folder}",
-            null when force => "unknown: no member answers, and there is no snapshot",
+            null when request.Force => "unknown: no member answers, and there is no snapshot",
             null => throw EtcdFreshErrors.EtcdKeysUnknown(folder),
-            _ when force => $"in {place} others too, which the new cluster will not have: {Some(others)}",
+            _ when request.Accepted.HasFlag(EtcdRestoreRisks.OtherKeysLost) =>
+                $"in {place} others too, which the new cluster will not have: {Some(others)}",
             _ => throw EtcdFreshErrors.EtcdServesOthers(place, folder, Some(others)),
         };
     }

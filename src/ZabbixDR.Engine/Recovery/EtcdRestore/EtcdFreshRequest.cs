@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;
@@ -7,11 +8,15 @@ namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 
 /// <summary>The request for a new, empty etcd cluster that replaces the old one.</summary>
 /// <param name="Snapshot">The snapshot with the users; null if there is none.</param>
-/// <param name="Force">Whether to lose the keys of other applications than Patroni.</param>
+/// <param name="Force">Whether to accept a snapshot without a checksum, or to continue without any.</param>
 public sealed record EtcdFreshRequest(string? Snapshot, bool Force) : UndoableRequest
 {
     /// <summary>The server that the operator has chosen as the primary; null if the plan chooses it.</summary>
     public string? Leader { get; init; }
+
+    /// <summary>The risks that the operator accepts.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public EtcdRestoreRisks Accepted { get; init; }
 
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
@@ -35,5 +40,6 @@ public sealed record EtcdFreshRequest(string? Snapshot, bool Force) : UndoableRe
         Task.FromResult(InterruptedRestore.FindLoss(history, found));
 
     internal override CmdletCall? RepeatIfEtcdIsMixed(RunHistory history, Func<string, bool> answers) =>
-        InterruptedRestore.RepeatIfMixed(history, answers, Snapshot, Force, Leader, isFresh: true);
+        InterruptedRestore.RepeatIfMixed(history, answers, Snapshot, Force, Leader, isFresh: true)
+            ?.With("Accept", Accepted == EtcdRestoreRisks.None ? null : Accepted);
 }

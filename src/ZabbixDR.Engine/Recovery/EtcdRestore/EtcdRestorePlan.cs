@@ -29,12 +29,7 @@ public static class EtcdRestorePlan
     /// Reads the state of the deployment and makes the plan. Refuses a restore that cannot succeed. Changes nothing.
     /// </summary>
     /// <param name="deployment">The deployment.</param>
-    /// <param name="snapshot">The absolute path of the snapshot, on this machine.</param>
-    /// <param name="force">
-    /// True to accept a snapshot without a checksum, without authentication or of another deployment, and to continue
-    /// if etcd refuses our login now.
-    /// </param>
-    /// <param name="leader">The server that will be the primary; null for the one with the newest data.</param>
+    /// <param name="request">The user's request.</param>
     /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>SnapshotNotRestorable</c>, <c>SnapshotOfAnotherCluster</c>, <c>SnapshotWithoutAuth</c>,
@@ -44,11 +39,8 @@ public static class EtcdRestorePlan
     /// <c>ServerCannotLead</c>, <c>EtcdSplit</c>, and the errors of nodes and servers that do not answer.
     /// </exception>
     public static Task<DrPlan> MakeAsync(
-        DeploymentSession deployment, string snapshot, bool force, string? leader, CancellationToken cancellation)
-    {
-        var request = new EtcdRestoreRequest(snapshot, force) { Leader = leader };
-        return MakeAsync(deployment, request, RunIdentity.NewId(Clock.Now), cancellation);
-    }
+        DeploymentSession deployment, EtcdRestoreRequest request, CancellationToken cancellation) =>
+        MakeAsync(deployment, request, RunIdentity.NewId(Clock.Now), cancellation);
 
     /// <summary>Makes the plan for a given run id.</summary>
     internal static async Task<DrPlan> MakeAsync(
@@ -97,25 +89,27 @@ public static class EtcdRestorePlan
         var (file, content, members, units) = facts;
         state.RequireEtcdCredentials();
         state.RequireOneUsedEtcdCluster("Planning the restore of etcd");
-        RequireAgreements(state, content, request.Force);
+        RequireAgreements(state, content, request.Accepted);
         var patronis = Array.ConvertAll(units, unit => unit.In(state));
-        SnapshotFit.Require(deployment, content, RestoreLeader.WithDatabases(state, patronis), request.Force);
+        SnapshotFit.Require(deployment, content, RestoreLeader.WithDatabases(state, patronis), request.Accepted);
         Array.ForEach(members, member => SnapshotFit.RequireReadable(content, member.Node.Name, member.ToolVersion));
-        if (!request.Force)
+        var needsLogin = !request.Accepted.HasFlag(EtcdRestoreRisks.LoginRefused);
+        if (needsLogin)
         {
             EtcdAccess.RequireLogin(state);
         }
 
         // A mistyped password fits no snapshot either. So the running etcd is heard before the snapshot is blamed.
         facts.Access.Require(file, "Restore-EtcdSnapshot");
-        var leader = !request.Force && facts.DeletionRefused is { } refusal
+        var leader = needsLogin && facts.DeletionRefused is { } refusal
             ? throw refusal
             : RestoreLeader.Choose(state, patronis, request.Leader);
         var first = leader?.In(patronis);
         var own = state.Topology.Patroni is { } settings ? DcsKeys.Folder(settings) : null;
         var others = OtherClusters.Loss(own, content.Patroni.Select(scope => scope.Path), facts.Keys);
         var losses = string.Join("; ", new[] { leader?.Loses, others }.OfType<string>());
-        var steps = Steps(deployment, run, file, content, members, patronis, first);
+        var steps = Steps(deployment, run, file, content, members, patronis, first)
+            .Where(step => !request.RestoresConfiguration || step is not KeepPatroniConfiguration);
         var draft = new PlanDraft($"Restore etcd from {Path.GetFileName(file.Path)}", [.. steps])
         {
             Loses = losses.Length > 0 ? losses : null,
@@ -166,6 +160,7 @@ public static class EtcdRestorePlan
             .. members.Select(SwapMember.Plan),
             .. members.Select(member => StartUnit.Plan(member.Node, member.Unit, StartTogether)),
             WaitForEtcd.Plan(nodes, content.AuthEnabled is true, content.Users),
+            first is null ? null : KeepPatroniConfiguration.Plan(first.Node, nodes[0]),
 
             // 4. Replace the frozen Patroni processes: the primary first. It becomes the leader again.
             first is null ? null : VerifyPrimaryUnchanged.Plan("primary-unmoved", first, patronis),
@@ -184,9 +179,10 @@ public static class EtcdRestorePlan
     /// does not stop would keep the old data. Without a quorum, neither can be removed, and their records may be old.
     /// </summary>
     /// <exception cref="DrException"><c>TopologyDiffers</c>.</exception>
-    internal static void RequireAgreements(DeploymentState state, EtcdSnapshotCheck? snapshot, bool force)
+    internal static void RequireAgreements(
+        DeploymentState state, EtcdSnapshotCheck? snapshot, EtcdRestoreRisks accepted)
     {
-        var recorded = force ? Agreement.None : Agreement.PatroniMembers;
+        var recorded = accepted.HasFlag(EtcdRestoreRisks.OtherDeployment) ? Agreement.None : Agreement.PatroniMembers;
         var running = state.Etcd.HasQuorum is true ? Agreement.PatroniMembers | Agreement.EtcdMembers : recorded;
         state.With(state.Descriptions with { Snapshot = snapshot }).Drift.Require(new(running, Backup: recorded));
     }

@@ -18,12 +18,13 @@ internal static class SnapshotFit
     /// <param name="deployment">The deployment.</param>
     /// <param name="snapshot">The snapshot. Its pages are valid.</param>
     /// <param name="patronis">The state of the PostgreSQL servers.</param>
-    /// <param name="force">True to accept a snapshot of another deployment or without authentication.</param>
+    /// <param name="accepted">The risks that the operator accepts.</param>
     /// <exception cref="DrException">
     /// <c>SnapshotOfAnotherCluster</c>, <c>SnapshotWithoutAuth</c>, <c>SnapshotWithoutUser</c>.
     /// </exception>
     public static void Require(
-        DeploymentSession deployment, EtcdSnapshotCheck snapshot, IEnumerable<PatroniToReplace> patronis, bool force)
+        DeploymentSession deployment, EtcdSnapshotCheck snapshot, IEnumerable<PatroniToReplace> patronis,
+        EtcdRestoreRisks accepted)
     {
         var user = deployment.Topology.Etcd?.User;
         if (snapshot.AuthEnabled is true && user is not null && !snapshot.Users.Contains(user))
@@ -31,17 +32,13 @@ internal static class SnapshotFit
             throw SnapshotWithoutUser(snapshot, user);
         }
 
-        if (force)
-        {
-            return;
-        }
-
-        if (snapshot.AuthEnabled is not true && user is not null)
+        if (snapshot.AuthEnabled is not true && user is not null
+            && !accepted.HasFlag(EtcdRestoreRisks.NoAuthentication))
         {
             throw SnapshotWithoutAuth(snapshot, user);
         }
 
-        if (deployment.Topology.Patroni is not null
+        if (deployment.Topology.Patroni is not null && !accepted.HasFlag(EtcdRestoreRisks.OtherDeployment)
             && FindDifference(deployment.Patroni.Settings, snapshot, patronis) is { } reason)
         {
             throw SnapshotOfAnotherCluster(snapshot, reason);
@@ -90,7 +87,7 @@ internal static class SnapshotFit
         $"Checking that {snapshot.Path} belongs to this deployment",
         reason,
         "Choose a snapshot of this deployment (Get-EtcdSnapshot; Test-EtcdSnapshot shows Patroni's keys in each). "
-            + "With -Force this one is restored anyway, and Patroni will not start on it.");
+            + "With -Accept OtherDeployment this one is restored anyway, and Patroni will not start on it.");
 
     /// <error>The snapshot is from a newer etcd version than the installed one.</error>
     private static DrException SnapshotOfNewerEtcd(
@@ -108,7 +105,8 @@ internal static class SnapshotFit
         $"Checking the users in {snapshot.Path}",
         $"authentication is off in it, and the topology logs in as {user}. "
             + "After the restore, anyone who can reach etcd could use it",
-        "Choose a later snapshot; or use -Force, and turn authentication on again afterwards (etcdctl auth enable).");
+        "Choose a later snapshot; or use -Accept NoAuthentication, and turn authentication on again "
+            + "afterwards (etcdctl auth enable).");
 
     /// <error>The snapshot lacks the etcd user of the topology.</error>
     private static DrException SnapshotWithoutUser(EtcdSnapshotCheck snapshot, string user) => DrException.Of(

@@ -19,7 +19,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// contains the user with which the topology logs in (SnapshotWithoutUser). To find its deployment, the command
 /// compares Patroni's key initialize with PostgreSQL's system identifier.</item>
 /// <item>Patroni can log in with the users of the snapshot (SnapshotWithoutPatroniUser, SnapshotPasswordDiffers).
-/// -Force does not skip this.</item>
+/// No switch skips this.</item>
 /// <item>If etcd is running, it accepts the topology's login and permits the changes (EtcdRefusesUs,
 /// EtcdPermissionDenied).</item>
 /// <item>Every member has its unit, its data directory, the etcd tool (EtcdToolMissing) and enough disk space
@@ -36,7 +36,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>The run has a journal on the management host, on the nodes that it works on and on one node of each site, and
 /// it holds the deployment's lock. If it is interrupted or fails, resume it with Resume-DrRun or roll it back with
 /// Undo-DrRun. Get-DrRun shows its state.</para>
-/// <para>What Patroni keeps in etcd (its dynamic configuration and the failover history) is then as old as the
+/// <para>Patroni keeps its current dynamic configuration. Its failover history is then as old as the
 /// snapshot; see Get-PatroniCluster. If the tools on all members support it, new revisions begin 1,000,000,000 above
 /// those of the snapshot, so that none is used twice.</para>
 /// <para>A database file that was copied from a data directory has no checksum. -Force restores it if its pages are
@@ -118,12 +118,18 @@ public sealed class RestoreEtcdSnapshotCommand : RunCmdlet
     public SwitchParameter Fresh { get; set; }
 
     /// <summary>
-    /// Restores a file without a checksum, one without authentication, or one of another deployment (Patroni will not
-    /// start on that one). Continues if etcd refuses our login now. With -Fresh: drops keys that are not Patroni's,
-    /// accepts users that are older than those in etcd, or continues without a snapshot.
+    /// Restores a file without a checksum. With -Fresh, it also continues if there is no snapshot at all.
     /// </summary>
     [Parameter]
     public SwitchParameter Force { get; set; }
+
+    /// <summary>The risks that you accept, each of which is refused otherwise. The refusal names its own.</summary>
+    [Parameter]
+    public EtcdRestoreRisks Accept { get; set; }
+
+    /// <summary>Takes Patroni's dynamic configuration back to that of the snapshot. Default: it stays.</summary>
+    [Parameter(ParameterSetName = "Snapshot")]
+    public SwitchParameter RestorePatroniConfiguration { get; set; }
 
     /// <summary>
     /// The server that becomes the primary if none accepts writes, even without proof that it has the newest data.
@@ -152,9 +158,17 @@ public sealed class RestoreEtcdSnapshotCommand : RunCmdlet
             return;
         }
 
-        var plan = Fresh
-            ? await EtcdFreshPlan.MakeAsync(Deployment, file, Force, Leader, cancellation)
-            : await EtcdRestorePlan.MakeAsync(Deployment, file!, Force, Leader, cancellation);
+        var plan = await (Fresh
+            ? EtcdFreshPlan.MakeAsync(Deployment, new(file, Force) { Leader = Leader, Accepted = Accept }, cancellation)
+            : EtcdRestorePlan.MakeAsync(
+                Deployment,
+                new(file!, Force)
+                {
+                    Leader = Leader,
+                    Accepted = Accept,
+                    RestoresConfiguration = RestorePatroniConfiguration,
+                },
+                cancellation));
         await RunPlanAsync(plan, details: null, cancellation);
     }
 

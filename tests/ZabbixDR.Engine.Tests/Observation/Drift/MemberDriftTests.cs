@@ -92,11 +92,13 @@ public sealed class MemberDriftTests
         content = content with { Patroni = [content.Patroni[0] with { Candidates = [A, B, "pg-third"] }] };
         DeploymentState lost = Healthy with { Stopped = ["etcd-1", "etcd-2", "etcd-3"] };
 
-        var refusal = Assert.Throws<DrException>(() => EtcdRestorePlan.RequireAgreements(lost, content, force: false));
+        var refusal = Assert.Throws<DrException>(
+            () => EtcdRestorePlan.RequireAgreements(lost, content, EtcdRestoreRisks.None));
 
         Assert.Contains("pg-third in the snapshot", refusal.Message);
-        Assert.Null(Record.Exception(() => EtcdRestorePlan.RequireAgreements(lost, content, force: true)));
-        Assert.Null(Record.Exception(() => EtcdRestorePlan.RequireAgreements(Healthy, content, force: false)));
+        Assert.Null(
+            Record.Exception(() => EtcdRestorePlan.RequireAgreements(lost, content, EtcdRestoreRisks.OtherDeployment)));
+        Assert.Null(Record.Exception(() => EtcdRestorePlan.RequireAgreements(Healthy, content, EtcdRestoreRisks.None)));
     }
 
     [Fact]

@@ -31,8 +31,9 @@ public sealed class EtcdRestorePlanTests
     ];
 
     [Fact]
-    public void A_restore_freezes_Patroni_before_etcd_stops() => Assert.Equal(
-        $"CopySnapshot RestoreBeside {Swap} DeleteLeaderKey ReplacePatroni CommitTestMessage DeleteWorkFiles",
+    public void A_restore_freezes_Patroni_before_etcd_stops_and_keeps_its_configuration() => Assert.Equal(
+        $"CopySnapshot RestoreBeside {Swap} DeleteLeaderKey ReplacePatroni CommitTestMessage DeleteWorkFiles"
+            .Replace("WaitForEtcd", "WaitForEtcd KeepPatroniConfiguration", StringComparison.Ordinal),
         Restore(Healthy).Outline());
 
     [Fact]
@@ -100,8 +101,8 @@ public sealed class EtcdRestorePlanTests
     }
 
     [Fact]
-    public void The_snapshot_of_another_database_is_refused() =>
-        Assert.Equal("SnapshotOfAnotherCluster", Refusal(() => Restore(Healthy, database: "8")));
+    public void The_snapshot_of_another_database_is_refused_whatever_else_is_accepted() =>
+        Assert.Equal("SnapshotOfAnotherCluster", Refusal(() => Restore(Healthy, force: true, database: "8")));
 
     [Fact]
     public void A_fresh_cluster_loses_no_users_and_no_foreign_keys_unasked()
@@ -189,7 +190,7 @@ public sealed class EtcdRestorePlanTests
         DeploymentState state = SamplePlanning.WhereEtcd(
             Healthy, "etcd-3", one => isRefused ? one with { State = EtcdEndpointState.Refused } : one);
         return (
-            () => EtcdRestorePlan.Draft(Session, state.Only(Parts), facts, new("", force), Run),
+            () => EtcdRestorePlan.Draft(Session, state.Only(Parts), facts, RequestOf(force), Run),
             () => Fresh(state, force, WithSnapshot));
 
         EtcdFreshFacts WithSnapshot(EtcdFreshFacts all) =>
@@ -211,7 +212,8 @@ public sealed class EtcdRestorePlanTests
         DeploymentState state, bool force = false, string database = Database, string? leader = null)
     {
         var facts = new EtcdRestoreFacts(s_file, Content(database), s_members, s_units);
-        return EtcdRestorePlan.Draft(Session, state.Only(Parts), facts, new("", force) { Leader = leader }, Run);
+        var request = RequestOf(force) with { Leader = leader };
+        return EtcdRestorePlan.Draft(Session, state.Only(Parts), facts, request, Run);
     }
 
     internal static PlanDraft Fresh(
@@ -219,6 +221,10 @@ public sealed class EtcdRestorePlanTests
     {
         var seed = new FreshSeed(null, "/service/sample", Database, new("etcd", "{}"), null, null, "/p.yml", [], []);
         var facts = new EtcdFreshFacts(null, s_members, s_units, new(seed), ("etcd", "etcdctl"));
-        return EtcdFreshPlan.Draft(Session, state.Only(Parts), change?.Invoke(facts) ?? facts, new(null, force), Run);
+        var request = new EtcdFreshRequest(null, force) { Accepted = RequestOf(force).Accepted };
+        return EtcdFreshPlan.Draft(Session, state.Only(Parts), change?.Invoke(facts) ?? facts, request, Run);
     }
+
+    private static EtcdRestoreRequest RequestOf(bool force) =>
+        new("", force) { Accepted = force ? EtcdRestoreRisks.LoginRefused : EtcdRestoreRisks.None };
 }

@@ -114,7 +114,9 @@ public sealed class EtcdFreshTests : IAsyncLifetime
         var snapshot = Save();
         await EtcdctlAsync("put", "/registry/pods/one", "theirs");
         AssertRefused("EtcdServesOthers", "keys outside /service/zabbix-cluster: /registry/pods/one");
-        _fixture.Session.Run("param($s) $s | Restore-EtcdSnapshot -Fresh -Force -WhatIf", snapshot).Require();
+        _fixture.Session.Run(
+            "param($s) $s | Restore-EtcdSnapshot -Fresh -Accept OtherKeysLost, OldUsers -WhatIf", snapshot)
+            .Require();
         Assert.Contains(
             "etcdctl del '' --from-key=true", string.Join('\n', _fixture.Session.Shown), StringComparison.Ordinal);
 

@@ -102,10 +102,13 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
             .As<DrCheck>());
         Assert.Equal(CheckStatus.Warn, login.Status);
         Assert.StartsWith("prints: *** authorised use only ***", login.Actual, StringComparison.Ordinal);
+        await EditConfigurationAsync("123456");
 
         var run = Assert.Single(Restore().Require().As<DrRun>());
 
         await IsBackAsync();
+        var settings = await EditConfigurationAsync("null");
+        Assert.Contains("123456", settings, StringComparison.Ordinal);
         Assert.True(await RevisionAsync() > snapshot + ahead);
         var next = Assert.Single(
             _fixture.Session.Run("param($d) Save-EtcdSnapshot -Directory $d | Test-EtcdSnapshot", _folder)
@@ -308,7 +311,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
         AssertRefused("SnapshotNotRestorable", "-Force restores this one", unsummed, Lab.TopologyFile);
         _fixture.Session.Run("param($f) Restore-EtcdSnapshot $f -Force -WhatIf", unsummed).Require();
         Assert.Contains("--skip-hash-check", string.Join('\n', _fixture.Session.Shown), StringComparison.Ordinal);
-        _fixture.Session.Run("param($f) Restore-EtcdSnapshot $f -Force -WhatIf", stranger).Require();
+        _fixture.Session.Run("param($f) Restore-EtcdSnapshot $f -Accept OtherDeployment -WhatIf", stranger).Require();
 
         Assert.Equal("later", await MarkAsync());
         Assert.Empty(_fixture.Session.Run("Get-DrRun").Require().Output);
@@ -551,4 +554,17 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
 
     private async Task<string> EtcdctlAsync(params string[] arguments) =>
         (await Lab.ExecCheckedAsync("etcd-1", ["etcdctl", .. arguments])).Output;
+
+    // patronictl prints the old and the new value. Patroni saves the change in its next loop.
+    private async Task<string> EditConfigurationAsync(string value)
+    {
+        const string Script =
+            """
+            patronictl edit-config -s "primary_stop_timeout=$0" --force
+            [ "$0" = null ] || until grep -q "$0" "$1/patroni.dynamic.json"; do sleep 0.2; done
+            """;
+        var said = await Lab.ExecCheckedAsync(
+            await Lab.LeaderAsync(), "sh", "-ec", Script, value, Lab.HostPaths.PostgresData);
+        return said.Output;
+    }
 }

@@ -51,5 +51,5 @@ internal static class EtcdAccess
         "Checking that etcd will accept the login after the restore",
         member.Reason ?? "it rejects the login",
         "Correct the login first. "
-            + "If the snapshot itself corrects it, for example with an older password, use -Force.");
+            + "If the snapshot itself corrects it, for example with an older password, use -Accept LoginRefused.");
 }

@@ -24,7 +24,7 @@ internal static class EtcdFreshErrors
         Looking,
         $"{place} has keys outside {folder}: {found}",
         "Restore a snapshot instead, which has them: Restore-EtcdSnapshot -Path. "
-            + "With -Force the new cluster starts without them, and the old data is kept.");
+            + "With -Accept OtherKeysLost the new cluster starts without them, and the old data is kept.");
 
     /// <error>It is unknown whether etcd had keys that are not Patroni's.</error>
     public static DrException EtcdKeysUnknown(string folder) => DrException.Of(
@@ -50,7 +50,7 @@ internal static class EtcdFreshErrors
         $"Comparing users and roles with those in {snapshot.Path}",
         "users, roles or a password were changed after the snapshot was taken",
         "Take a new one: Save-EtcdSnapshot | Restore-EtcdSnapshot -Fresh. "
-            + "With -Force the cluster gets those of the snapshot.");
+            + "With -Accept OldUsers the cluster gets those of the snapshot.");
 
     /// <error>-Fresh without a snapshot needs etcd.password in the topology.</error>
     public static DrException FreshNeedsPassword(string user) => DrException.Of(

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
@@ -21,12 +22,17 @@ internal static class StrictMode
             return null;
         }
 
-        var reading = () => deployment.Patroni.GetConfigurationAsync(nodes.Observe(only), cancellation);
-        var (settings, _) = await DrException.TryAsync(reading).ConfigureAwait(false);
+        return await IsOnAsync(deployment, nodes.Observe(only), cancellation).ConfigureAwait(false)
+            ? StepState.Incomplete($"{only} has no synchronous standby, and cannot commit. Run Get-DrScenario")
+            : null;
+    }
+
+    public static async Task<bool> IsOnAsync(DeploymentSession deployment, INode server, CancellationToken stop)
+    {
+        var (settings, _) = await DrException.TryAsync(() => deployment.Patroni.GetConfigurationAsync(server, stop))
+            .ConfigureAwait(false);
         var mode = settings?["synchronous_mode"]?.ToString();
         return (PatroniWords.IsTrue(mode) || mode == "quorum")
-            && PatroniWords.IsTrue(settings!["synchronous_mode_strict"]?.ToString())
-                ? StepState.Incomplete($"{only} has no synchronous standby, and cannot commit. Run Get-DrScenario")
-                : null;
+            && PatroniWords.IsTrue(settings!["synchronous_mode_strict"]?.ToString());
     }
 }

@@ -102,7 +102,7 @@ internal sealed record WaitForPatroniLeader : RunStep
             var (servers, silent) = await AskAsync(cancellation).ConfigureAwait(false);
             if (servers.Find(server => server.Status.IsRunningPrimary) is { } leader)
             {
-                _end = await CommitAsync(leader.Node, messages, cancellation).ConfigureAwait(false);
+                _end = await CommitAsync(leader.Node, servers.Count == 1, messages, cancellation).ConfigureAwait(false);
                 return true;
             }
 
@@ -165,7 +165,7 @@ internal sealed record WaitForPatroniLeader : RunStep
     }
 
     private async Task<string> CommitAsync(
-        string leader, IProgress<OperationMessage>? messages, CancellationToken cancellation)
+        string leader, bool isAlone, IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         if (!RunNodes.IsReached(leader))
         {
@@ -173,6 +173,15 @@ internal sealed record WaitForPatroniLeader : RunStep
                 + "No commit was tried there, since the node could not be reached when the run began.";
             messages?.Report(new OperationMessage(IsWarning: true, unproven));
             return unproven;
+        }
+
+        if (isAlone && await StrictMode.IsOnAsync(Deployment, RunNodes.Observe(leader), cancellation)
+            .ConfigureAwait(false))
+        {
+            var blocked = $"{leader} is the leader, but cannot commit: synchronous_mode_strict is on, and no standby "
+                + "is left. Get-DrScenario shows the next command.";
+            messages?.Report(new OperationMessage(IsWarning: true, blocked));
+            return blocked;
         }
 
         var write = Psql.Stored(User, Write) with { TimeLimit = s_limit };
