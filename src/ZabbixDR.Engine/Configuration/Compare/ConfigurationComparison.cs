@@ -198,7 +198,7 @@ public sealed class ConfigurationComparison
     }
 
     internal static ManifestNode Find(ConfigurationManifest manifest, string archive, INode node) =>
-        manifest.Find(node.Name) ?? throw ConfigurationNotArchived(archive, node);
+        manifest.Find(node.Name) ?? throw ConfigurationNotArchived(archive, node, manifest);
 
     /// <error>The configuration archive has only the files of this node's services.</error>
     private static DrException OtherFilesNotArchived(string archive, INode node) => DrException.Of(
@@ -209,12 +209,14 @@ public sealed class ConfigurationComparison
         "With -ArchivePath, name a complete archive that was taken with configuration.hostFiles.");
 
     /// <error>The configuration archive has no files from this node.</error>
-    private static DrException ConfigurationNotArchived(string archive, INode node) => DrException.Of(
+    private static DrException ConfigurationNotArchived(
+        string archive, INode node, ConfigurationManifest manifest) => DrException.Of(
         DrErrorKind.NotFound,
         node.Name,
         $"Looking for its configuration in {archive}",
-        "the archive has no files from this node",
-        "It may have been down when the backup was taken. Without -ArchivePath, the newest archive with its files "
-            + "is used. If there is none, run Backup-DrConfiguration while the node is up. If the node is lost, "
-            + "remove it from the topology file, recover the others, and then add it as a new node.");
+        $"the archive has no files from this node, only from {NameList.Of(manifest.Nodes.Select(one => one.Name), 20)}",
+        "If the node had one of these names, give it that name in the topology file. "
+            + "It may also have been down when the backup was taken. Without -ArchivePath, the newest archive with "
+            + "its files is used. If there is none, run Backup-DrConfiguration while the node is up. If the node is "
+            + "lost, remove it from the topology file, recover the others, and then add it as a new node.");
 }

@@ -39,8 +39,11 @@ internal sealed partial record Package(string Name, string Version, bool IsRpm)
     [GeneratedRegex(@"^(etcd|patroni|postgresql|pgbackrest|pgbouncer|timescaledb|zabbix|\S+_\d\d$)")]
     private static partial Regex OfDeployment();
 
-    // Other packages of PostgreSQL have the major version in their names.
-    [GeneratedRegex(@"^(zabbix(?!-cli)\S* (?<v>(\d+:)?\d+\.\d+\.)|postgresql(-\d+|\d*-server) (?<v>(\d+:)?\d+\.))")]
+    // Other packages of PostgreSQL have the major version in their names. TimescaleDB loads the library of exactly the
+    // version that the database has.
+    [GeneratedRegex(
+        @"^(zabbix(?!-cli)\S* (?<v>(\d+:)?\d+\.\d+\.)|postgresql(-\d+|\d*-server) (?<v>(\d+:)?\d+\.)"
+        + @"|(timescaledb(-2-\S+|(-tsl)?_\d+)|postgresql-\d+-timescaledb) (?<v>(\d+:)?\d+\.\d+\.\d+))")]
     private static partial Regex Pinned();
 
     [GeneratedRegex(

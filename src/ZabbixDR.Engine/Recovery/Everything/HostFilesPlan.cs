@@ -18,7 +18,7 @@ namespace ZabbixDR.Engine.Recovery.Everything;
 /// </summary>
 public static class HostFilesPlan
 {
-    private const string FilesStay = "Not needed: the old files are kept beside the new ones.";
+    private const string FilesStay = "Not needed: the old files are kept.";
 
     /// <summary>
     /// Checks the archives and the hosts, and makes the plan. Refuses if anything of the deployment still works.
@@ -64,6 +64,7 @@ public static class HostFilesPlan
         hosts = await RebuildRules.RequirePreparedAsync(deployment, hosts, archives.Nodes, cancellation)
             .ConfigureAwait(false);
         RebuildRules.RequireLost(state);
+        RebuildRules.RequireNoUpgrade(hosts, isAllowed: request.UpgradeSchema || request.LeaveZabbixStopped);
         var moves = archives.Nodes.Values.SelectMany(node => node.Move.Change.Moves).Distinct();
         await AddressRules.RequireOldHostsOffAsync(deployment, [.. moves], cancellation).ConfigureAwait(false);
         var files = await Task.WhenAll(hosts.Select(ReadFilesAsync)).ConfigureAwait(false);
@@ -108,7 +109,8 @@ public static class HostFilesPlan
         state.Drift.Require(RebuildAgreements.AllFiles);
         var moves = facts.Hosts.Select(one => (one.Host.Node.Name, one.Host.Move)).ToList();
         AddressRules.Require(moves);
-        var steps = Array.TrueForAll(facts.Hosts, one => one is { Files: null, Host.Move: { Edits: [], Supplied: [] } })
+        var steps = Array.TrueForAll(
+            facts.Hosts, one => one is { Files: null, Host.Move: { Edits: [], Supplied: [], MissingNames: [] } })
             ? []
             : Steps(state.Topology, run, [.. facts.Hosts.Select(one => (one.Host, one.Files, one.Host.OwnUnits))]);
         var notices = facts.Hosts.SelectMany(one => RebuildNotices.For(one.Host.Node.Name, one.Left)
@@ -150,11 +152,13 @@ public static class HostFilesPlan
                 .. hosts.SelectMany(
                     host => host.Host.Units, (host, unit) => Fence(topology, host.Host.Node, unit, run)),
                 .. hosts.Select(host => ReplaceAddresses.Plan(host.Host.Node, host.Host.Move, run)),
+                .. hosts.Select(host => AddHostNames.Plan(host.Host.Node, host.Host.Move.MissingNames)),
                 .. files.Select(node =>
                     GuardKeptBackups.Plan(topology, node.Node, node.Retention with { Unproven = [] })),
                 .. files.Select(node => ApplySystemSettings.OnNewHost(node.Node, SystemSetting.Of(node.Paths), run)),
                 .. hosts.Where(host => host.OwnUnits.Count > 0)
                     .Select(host => EnableUnits.Plan("own-units", host.Host.Node, host.OwnUnits)),
+                .. hosts.Select(host => CollectReplacedFiles.Plan(host.Host.Node, host.Files, host.Host.Move, run)),
             ]),
         ];
     }

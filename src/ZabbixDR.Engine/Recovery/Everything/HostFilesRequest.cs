@@ -22,6 +22,10 @@ public sealed record HostFilesRequest(IReadOnlyDictionary<string, string> Archiv
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool LeaveZabbixStopped { get; init; }
 
+    /// <summary>Whether a newer Zabbix may upgrade the schema.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool UpgradeSchema { get; init; }
+
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         HostFilesPlan.MakeAsync(deployment, this, run, cancellation);

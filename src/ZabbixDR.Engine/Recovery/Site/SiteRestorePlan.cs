@@ -14,6 +14,7 @@ using ZabbixDR.Engine.Recovery.Steps.Systemd;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Topology;
 
@@ -26,7 +27,7 @@ namespace ZabbixDR.Engine.Recovery.Site;
 public static class SiteRestorePlan
 {
     private const string NotYet = "Its package may have started it with different settings and its own data.";
-    private const string FilesStay = "Not needed: the old files are kept beside the new ones.";
+    private const string FilesStay = "Not needed: the old files are kept.";
     private const string PatroniBuilds = "Patroni copies the data from a backup or from the primary.";
     private const string ZabbixFollows =
         "The database is running. If another server is active, this one becomes a standby.";
@@ -92,7 +93,23 @@ public static class SiteRestorePlan
         var plan = Draft(deployment, state, facts, run).ToPlan(deployment, run, request);
         var rebuilt = facts.Hosts.Select(host => archived.Nodes[host.Node.Name]);
         var left = await OtherFilesLeft.ReadAsync(deployment, rebuilt, cancellation).ConfigureAwait(false);
-        return left.AddTo(plan);
+        return left.AddTo(plan with { ToDo = [.. plan.ToDo, .. ToDoAfterFailover(deployment, plan, nodes)] });
+    }
+
+    // The failover's own list is days old by now, and the scenario of a healthy deployment names no task.
+    private static IEnumerable<string> ToDoAfterFailover(DeploymentSession deployment, DrPlan plan, List<INode> nodes)
+    {
+        var last = StepDurations.Known(deployment.Journals)
+            .Where(run => run.HasSucceeded && run.Plan.Runbook is "Failover" or "Switchback" or "ClusterRestore")
+            .MaxBy(run => run.Plan.CreatedAt);
+        var server = nodes.Find(node => node.Definition.Roles.Contains(NodeRole.Postgres));
+        return last?.Plan.Runbook != "Failover" || server is null || plan.Steps.Count == 0 ? [] :
+        [
+            .. last.Plan.Steps.OfType<RunStep>().Where(step => step.Node is not null && last.HasBegun(step))
+                .SelectMany(step => step.ToDo()).Where(task => task.Node is null)
+                .Select(task => $"Since the failover {last.Plan.Id}: {task.Text}"),
+            $"To move the service back: {new CmdletCall("Invoke-DrSwitchback").On(server.Definition.Site)}",
+        ];
     }
 
     /// <summary>Refuses a rebuild that cannot succeed, or lists its steps.</summary>
@@ -168,6 +185,7 @@ public static class SiteRestorePlan
                     .Select(host => EnableUnits.Plan("enable", host.Node, host.Units)),
                 .. hosts.Select(host => host.Cron?.Start(run)),
                 .. hosts.Select(host => VerifyLayout.Plan(host.Node, host.Layout)),
+                .. hosts.Select(host => CollectReplacedFiles.Plan(host.Node, host.Files, host.Move, run)),
                 backup is null ? null : FinalSteps.DeleteBackupFiles(deployment.Nodes.Get(backup.Node!), run),
             ]),
 
@@ -223,6 +241,7 @@ public static class SiteRestorePlan
             host.Files is { } files ? PutFilesInPlace.Plan(files, run) with { Undo = FilesStay } : null,
             .. host.Units.Select(unit => Fence(host.Node, unit, run)),
             ReplaceAddresses.Plan(host.Node, host.Move, run),
+            AddHostNames.Plan(host.Node, host.Move.MissingNames),
             host.Files is null ? null : GuardKeptBackups.Plan(deployment.Topology, host.Files),
             ApplySystemSettings.OnNewHost(host.Node, host.Settings, run),
             host.OwnUnits.Count > 0 ? EnableUnits.Plan("own-units", host.Node, host.OwnUnits) : null,

@@ -20,6 +20,7 @@ internal static class SimulatedScripts
     public const string CarryHistory = "carry-history.sh";
     public const string CarrySettings = "carry-settings.sh";
     public const string CheckData = "check-data.sh";
+    public const string CollectReplaced = "collect-replaced.sh";
     public const string Copy = "CopyMember.Script";
     public const string CopyTimeline = "copy-timeline.sh";
     public const string EditStartConf = "StartConfFence.Script";

@@ -43,6 +43,7 @@ internal sealed class SimulatedShell(SimulatedNode node)
         SimulatedScripts.PutInPlace => PutInPlace(given[0], given[1], given[2]),
         SimulatedScripts.ReceiveFiles => new SimulatedExchange(node).Receive(given[0], int.Parse(given[3]), input!),
         SimulatedScripts.PutFiles => new SimulatedExchange(node).Put(given[0], given[1], given[2], given[3]),
+        SimulatedScripts.CollectReplaced => Do(() => CollectReplaced(given[0], given[1], given[2..])),
         SimulatedScripts.AfterPut or SimulatedScripts.Mark => Do(() => Files.Write(given[0], "")),
         SimulatedScripts.ApplySettings => SimulatedSettings.Run(node, given),
         SimulatedScripts.RestartService => RestartService(given[0], given[1]),
@@ -57,6 +58,21 @@ internal sealed class SimulatedShell(SimulatedNode node)
     };
 
     private static CommandResult Fail(string said) => new(1, "", said + "\n");
+
+    private void CollectReplaced(string name, string target, string[] folders)
+    {
+        Files.MakeDirectory(target);
+        foreach (var work in Files.All.Select(file => file.Key).ToList())
+        {
+            var at = work.LastIndexOf('/');
+            if (folders.Contains(at == 0 ? "/" : work[..at])
+                && work[(at + 1)..].StartsWith(name, StringComparison.Ordinal))
+            {
+                Files.Write($"{target}/{work[1..].Replace('/', '_')}.tar", "");
+                Files.Remove(work);
+            }
+        }
+    }
 
     private CommandResult Write(string[] given, Stream input)
     {

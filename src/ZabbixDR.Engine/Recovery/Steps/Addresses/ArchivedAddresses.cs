@@ -7,6 +7,7 @@ using ZabbixDR.Engine.Configuration.Compare;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Addresses;
 
@@ -16,7 +17,7 @@ internal static partial class ArchivedAddresses
     private const string Pem = "-----BEGIN ";
     private const string HbaInData = "pg_hba.conf in the data directory";
 
-    /// <summary>The archives, with what the new addresses mean for each node.</summary>
+    /// <summary>The archives, with what the new addresses and its own files mean for each node.</summary>
     /// <exception cref="DrException">Those of the nodes and of <see cref="ArchiveReader"/>.</exception>
     public static async Task<ArchivesToRestore> AddAsync(
         DeploymentSession deployment, ArchivesToRestore archives, bool admits, CancellationToken cancellation)
@@ -25,11 +26,14 @@ internal static partial class ArchivedAddresses
         var nodes = await Task.WhenAll(archives.Nodes.Values.Select(WithMoveAsync)).ConfigureAwait(false);
         return archives with { Nodes = nodes.ToDictionary(node => node.Files.Name) };
 
-        async Task<ArchivedNode> WithMoveAsync(ArchivedNode node) => moves[node.Archive] is [] ? node : node with
+        async Task<ArchivedNode> WithMoveAsync(ArchivedNode node)
         {
-            Move = await FindAsync(deployment, node, new(moves[node.Archive], admits), cancellation)
-                .ConfigureAwait(false),
-        };
+            var move = moves[node.Archive] is [_, ..] some
+                ? await FindAsync(deployment, node, new(some, admits), cancellation).ConfigureAwait(false)
+                : node.Move;
+            return await HostOwnFiles.KeepAsync(deployment, node with { Move = move }, cancellation)
+                .ConfigureAwait(false);
+        }
     }
 
     /// <summary>The archived text files that have an old address, a rule for its network, or a certificate.</summary>

@@ -13,6 +13,9 @@ internal sealed record HostMove(AddressChange Change)
     /// <summary>The settings that change, each with its lines as a plan shows them.</summary>
     public IReadOnlyList<(string Path, IReadOnlyList<string> Lines)> Edits { get; init; } = [];
 
+    /// <summary>The lines to append to the host's own /etc/hosts, with the new addresses.</summary>
+    public IReadOnlyList<string> MissingNames { get; init; } = [];
+
     /// <summary>The lines that change in the pg_hba.conf of the data directory, as the archive knows it.</summary>
     public IReadOnlyList<string> DataLines { get; init; } = [];
 

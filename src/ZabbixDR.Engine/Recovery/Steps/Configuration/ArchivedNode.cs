@@ -14,6 +14,9 @@ internal sealed record ArchivedNode(ArchiveToRestore Archive, ManifestNode Files
     /// <summary>Those of them that stay because the host has survived, and may have changed them since.</summary>
     public IReadOnlyList<string> Newer { get; init; } = [];
 
+    /// <summary>Those of them that are the new host's own names, sudo rules and package sources.</summary>
+    public IReadOnlyList<string> Own { get; init; } = [];
+
     /// <summary>The addresses that have changed since the archive, and what that means for its files.</summary>
     public HostMove Move { get; init; } = HostMove.None;
 

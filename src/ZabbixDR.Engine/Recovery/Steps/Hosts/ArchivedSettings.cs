@@ -145,6 +145,6 @@ internal static class ArchivedSettings
         var settings = await ReadNodeSettings
             .RunAsync(deployment.Topology, node, files, deployment.Secrets, cancellation)
             .ConfigureAwait(false);
-        return settings with { Archive = archived.Archive.Path, Kept = archived.Kept };
+        return settings with { Archive = archived.Archive.Path, Kept = [.. archived.Kept.Except(archived.Own)] };
     }
 }

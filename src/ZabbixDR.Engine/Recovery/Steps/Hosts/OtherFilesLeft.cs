@@ -8,18 +8,13 @@ namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 /// <summary>The other files of the old hosts, which a rebuild lists at its end.</summary>
 internal sealed record OtherFilesLeft(IReadOnlyList<DrOtherFiles> Files, IReadOnlyList<string> Tasks)
 {
-    private const string WorkFolders = "The files that the rebuild has replaced are in hidden folders. Another "
-        + "account's find or du fails on them, also in Zabbix's scripts, so delete them once all works. To list "
-        + "them, run as root on each new host: find / -xdev -type d -name '.zabbixdr-*' -prune";
-
     public static async Task<OtherFilesLeft> ReadAsync(
         DeploymentSession deployment, IEnumerable<ArchivedNode> nodes, CancellationToken cancellation)
     {
         var found = await Task.WhenAll(nodes.Select(node => FindAsync(deployment, node, cancellation)))
             .ConfigureAwait(false);
         var files = found.Select(one => one.Files).Where(one => one.Paths.Count + one.HostPaths.Count > 0);
-        string[] folders = nodes.Any(node => node.Files.Others is not null) ? [WorkFolders] : [];
-        return new([.. files], [.. found.SelectMany(one => one.Tasks), .. folders]);
+        return new([.. files], [.. found.SelectMany(one => one.Tasks)]);
     }
 
     public DrPlan AddTo(DrPlan plan) =>
@@ -58,6 +53,9 @@ internal sealed record OtherFilesLeft(IReadOnlyList<DrOtherFiles> Files, IReadOn
         string?[] tasks =
         [
             .. JobsLeft.Of(archived.Files, deployment.Topology, node == deployment.Nodes.Here),
+            archived.Own.Count == 0 ? null : $"{node.Name}: the new host keeps its own names, sudo rules and package "
+                + $"sources. These differ from the archive: {SafeText.Of(NameList.Of(archived.Own, 8))}. To replace "
+                + "one, use Restore-DrConfiguration with -Path.",
             lost.Count == 0 ? null : $"{node.Name}: the archive has left out these files of the old host. Provide "
                 + $"those that you need: {NameList.Of(lost, 30)}.",
             files.Paths.Count == 0 ? null : $"{node.Name}: the rebuild does not restore these files of the old host: "

@@ -69,8 +69,7 @@ public static class RebuildNotices
         {
             (true, true) => $"The rebuild leaves Zabbix stopped. When you start it, it upgrades the schema {change}.",
             (true, false) => $"Zabbix will upgrade the schema {change}, after a full backup. In HA mode it does not "
-                + $"start instead. To prevent that, install Zabbix {same.Key.Old} before the run starts Zabbix, or "
-                + "begin the rebuild with -LeaveZabbixStopped.",
+                + "start instead.",
             _ => $"It does not start on the newer schema. Install Zabbix {same.Key.Old} first.",
         }
         select new DrObservation(
