@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Steps.Examination;
@@ -418,6 +417,8 @@ public sealed partial class ZabbixSqlTests(PlainPostgres postgres) : IClassFixtu
         "UPDATE host_tag SET value = '9'", "tag rack of host web01 (value)")]
     [InlineData("DELETE FROM host_tag; INSERT INTO host_tag VALUES (2, 11, 'rack', '8')",
         "DELETE FROM host_tag", "tag rack of host web01 (replaced)")]
+    [InlineData("DELETE FROM host_tag; INSERT INTO host_tag VALUES (2, 11, 'rack', '8')",
+        "DELETE FROM host_tag; INSERT INTO host_tag VALUES (3, 11, 'rack', '9')", "tag rack of host web01 (replaced)")]
     public async Task A_field_that_was_changed_again_is_named_and_only_force_overwrites_it(
         string statements, string later, string conflict)
     {
@@ -446,6 +447,9 @@ public sealed partial class ZabbixSqlTests(PlainPostgres postgres) : IClassFixtu
         INSERT INTO triggers (triggerid, description, expression) VALUES (202, 'high load', '{302}>5');
         INSERT INTO functions (functionid, itemid, triggerid, name, parameter) VALUES (302, 101, 202, 'last', '$')
         """, "trigger high load of host web01 (id 201) would be a duplicate of trigger high load (id 202)")]
+    [InlineData("DELETE FROM host_tag; INSERT INTO host_tag VALUES (2, 11, 'rack', '8')",
+        "DELETE FROM host_tag; INSERT INTO host_tag VALUES (3, 11, 'rack', '9'), (4, 11, 'room', '1')",
+        "tag room of host web01 may be one of the later rows")]
     [InlineData("DELETE FROM rights", "INSERT INTO rights VALUES (2, 7, 3, 1)", "duplicate of rights (id 2)")]
     [InlineData("INSERT INTO hstgrp (groupid, name) VALUES (3, 'New')", "INSERT INTO hosts_groups VALUES (3, 12, 3)",
         "hosts_groups needs group New, which this change added")]
@@ -505,10 +509,9 @@ public sealed partial class ZabbixSqlTests(PlainPostgres postgres) : IClassFixtu
         var server = new QueriedServer(postgres.Node, await postgres.CreateAsync(version), IsCopy: true);
 
         var (before, unread) = await DataSurvey.ReadZabbixAsync(server, default);
-        var changed = await new ChangedServer(server).OnZabbixAsync<Dictionary<string, long>>(
-            EmbeddedText.Read("prepare-zabbix.sql"), new { Housekeeper = true, Alerts = true, Nodes = true }, default);
+        await PrepareAsync(server, server, new(HoldAlerts: true, SuspendRetention: true));
 
-        Assert.Empty(unread.Concat(changed.ListFailures()));
+        Assert.Empty(unread);
         Assert.Equal(["history 31d", "trends by item", "events 365d", "services 365d", "audit 31d"], before.Periods!);
         Assert.Null((await DataSurvey.ReadZabbixAsync(server, default)).Zabbix.Periods);
     }

@@ -29,7 +29,7 @@ FROM deleted WHERE id IN (SELECT id FROM changes) AND NOT is_there GROUP BY reln
 -- Zabbix changes a list, such as the tags of a host, by replacing its rows. If a new row is gone, and its predecessor
 -- is not back, the list was changed again. These are the rows with the object that they belong to.
 CREATE OR REPLACE TEMP VIEW replaced AS
-SELECT relname, columns[1] AS own, inserted.content->columns[1] AS parent
+SELECT relname, columns[1] AS own, inserted.content->columns[1] AS parent, key
 FROM inserted JOIN present USING (relname, key) JOIN keys ON child = relname AND kind = 'cascade'
 WHERE present.content IS NULL AND inserted.content->columns[1] <> 'null';
 
@@ -45,6 +45,7 @@ INSERT INTO conflicts (
     GROUP BY relname, inserted.key, present.content
     UNION SELECT format('%s (replaced)', pg_temp.full_label(relname, content)), FALSE
     FROM missing JOIN keys ON child = relname AND kind = 'cascade'
-    WHERE (relname, columns[1], content->columns[1]) IN (TABLE replaced) AND relname <> 'functions'
+    WHERE (relname, columns[1], content->columns[1]) IN (SELECT relname, own, parent FROM replaced)
+        AND relname <> 'functions'
 );
 SELECT to_json(conflict) FROM conflicts ORDER BY conflict;

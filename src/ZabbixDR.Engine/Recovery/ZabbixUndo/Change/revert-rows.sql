@@ -33,6 +33,26 @@ SELECT format($$
         RETURNING to_jsonb(now.*) AS content)
     INSERT INTO restored SELECT 'functions', 3, content FROM old$$, functions.relation, triggers.relation)
 FROM tables functions, tables triggers WHERE functions.relname = 'functions' AND triggers.relname = 'triggers' \gexec
+-- A list whose new rows were replaced again has their successors, with higher ids. These are overwritten. If there
+-- are more of them, some were added, and nothing tells which. No other table refers to the rows of such a list.
+SELECT format($$
+    WITH later AS (
+        SELECT now.%2$I AS id, count(*) OVER () > %6$s AS is_unclear FROM %1$s now
+        WHERE now.%3$I = %4$L AND now.%2$I > %5$s
+    ), old AS (
+        DELETE FROM %1$s now USING later WHERE now.%2$I = later.id AND NOT is_unclear
+        RETURNING to_jsonb(now.*) AS content
+    ), refused AS (
+        INSERT INTO obstacles SELECT format('%%s may be one of the later rows that replace those of this change',
+            pg_temp.full_label(%7$L, to_jsonb(now.*)))
+        FROM %1$s now JOIN later ON now.%2$I = later.id WHERE is_unclear LIMIT 10
+    ) INSERT INTO restored SELECT %7$L, 3, content FROM old$$,
+    relation, columns[1], own, parent #>> '{}', min((key->>columns[1])::bigint), count(*), relname)
+FROM replaced JOIN tables USING (relname) JOIN primary_keys USING (relname)
+WHERE relname <> 'functions' AND cardinality(columns) = 1 AND jsonb_typeof(key->columns[1]) = 'number'
+    AND NOT EXISTS (SELECT FROM pg_constraint WHERE confrelid = relation)
+    AND EXISTS (SELECT FROM missing WHERE missing.relname = replaced.relname AND missing.content->own = parent)
+GROUP BY relname, relation, columns, own, parent \gexec
 ANALYZE restored;
 
 -- The server does not check foreign keys now. What Zabbix has recorded for a removed row goes with it. Configuration
