@@ -81,7 +81,7 @@ internal sealed class HistoryBenchmark(TwoSiteLab lab, string leader, string sta
             {CopyOut(Hours / 10)};
             {CopyOut(Hours)}
             """);
-        await Module($"Restore-PgPointInTime '{target:O}'").RunAsync();
+        await Module($"Restore-PgPointInTime '{target:O}' -SkipHistory").RunAsync();
 
         // Without the journal, -After counts as the recovery's target: all values are from after it.
         Directory.Delete(Path.Combine(state, "zabbixdr", "runs"), recursive: true);

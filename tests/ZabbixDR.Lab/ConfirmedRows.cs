@@ -40,6 +40,9 @@ internal sealed class ConfirmedRows : IAsyncDisposable
     {
         var leader = await lab.LeaderAsync();
         await lab.QueryAsync(leader, "postgres", $"drop table if exists {Table}; create table {Table} (id int)");
+
+        // These rows stand for Zabbix's own. A recovery would ask before it rolls back any database but a template.
+        await lab.QueryAsync(leader, "postgres", "alter database postgres is_template true");
         var rows = new ConfirmedRows(lab);
         rows._writing = rows.WriteAsync(leader, pause ?? TimeSpan.FromMilliseconds(50));
         return rows;

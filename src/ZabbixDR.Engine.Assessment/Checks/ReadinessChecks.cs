@@ -34,6 +34,7 @@ public static class ReadinessChecks
         (Layouts.Both, new KeptSetsRestored()),
         (Layouts.Both, new OlderProgramsPresent()),
         (Layouts.Both, new LeftoversRemoved()),
+        (Layouts.Both, new RetentionResumed()),
         (Layouts.SingleServer, new UndoWithoutHistory()),
         (Layouts.Both, new LockFree()),
         (Layouts.Both, new BackupExists()),

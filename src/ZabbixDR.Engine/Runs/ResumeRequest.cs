@@ -13,6 +13,9 @@ public sealed record ResumeRequest(string Run)
     /// <summary>Whether recovered data may go into service although it is damaged, or could not be checked.</summary>
     public bool AcceptsDamage { get; init; }
 
+    /// <summary>Whether a newer Zabbix may upgrade the schema.</summary>
+    public bool AcceptsUpgrade { get; init; }
+
     /// <summary>Whether the run ends without the backup that follows its point of no return.</summary>
     public bool SkipsBackup { get; init; }
 }

@@ -238,7 +238,8 @@ internal sealed class RunExecutor
 
     private async Task RunAsync(DrPlanStep step, IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        if (_history.IsDone(step) || _history.IsDropped(step))
+        var isRepeated = step is RunStep guard && guard.IsRepeatedBefore(_history.StepsLeft);
+        if ((_history.IsDone(step) && !isRepeated) || _history.IsDropped(step))
         {
             return;
         }

@@ -54,6 +54,9 @@ internal abstract record RunStep : DrPlanStep, IStepWork
     /// </summary>
     public virtual IReadOnlyList<string>? AcceptedPrimaries() => null;
 
+    /// <summary>Whether a resumed run with these steps left does it again, although it is done.</summary>
+    public virtual bool IsRepeatedBefore(IEnumerable<DrPlanStep> left) => false;
+
     /// <summary>Whether a repeat would end with the error of this id again.</summary>
     public virtual bool FailsAgain(string error, RunLeftovers found) => false;
 

@@ -8,8 +8,11 @@ internal sealed record StepState(bool IsDone, string Detail)
     /// <summary>The fact that marks a step as incomplete. As a fact, earlier versions can read it.</summary>
     public const string IncompleteFact = "incomplete";
 
-    /// <summary>The fact with a task for the user that only the step's work could find.</summary>
+    /// <summary>The fact with the tasks for the user that only the step's work could find, one on each line.</summary>
     public const string ToDoFact = "toDo";
+
+    /// <summary>The fact with the step's findings about recovered data, as JSON.</summary>
+    public const string FindingsFact = "findings";
 
     /// <summary>Whether a part of the step has failed, without which the run continues.</summary>
     public bool IsIncomplete => Facts.ContainsKey(IncompleteFact);

@@ -27,6 +27,7 @@ internal static class ReadinessIds
 
         // What is being used up.
         "cluster.slots", "etcd.quota", "cluster.wraparound", "backup.expiry", "recovery.leftovers",
+        "recovery.retention",
 
         // What the next failure needs.
         "patroni.paused", "cluster.standby", "cluster.sync-standby", "zabbix.servers", "zabbix.database-path",

@@ -21,6 +21,14 @@ internal static class ZabbixVersion
     public static bool IsKnown(Version version) =>
         version >= s_oldest && new Version(version.Major, version.Minor) <= s_newest && version.Minor % 2 == 0;
 
+    /// <summary>Why the module does not write to the tables of a version; null if it does.</summary>
+    public static string? WhyUnknown(Version version) => version switch
+    {
+        _ when IsKnown(version) => null,
+        _ when version.Minor % 2 == 1 => $"the schema is {version}, which is a prerelease or an unfinished upgrade",
+        _ => $"the schema is {version}, but this version of ZabbixDR knows the tables of {Known}",
+    };
+
     /// <summary>Reads it on a server; null if the database has no tables of Zabbix.</summary>
     /// <exception cref="DrException">Those of <see cref="PostgresClient"/>.</exception>
     public static Task<Version?> ReadAsync(PostgresClient postgres, INode node, CancellationToken cancellation)
@@ -71,10 +79,10 @@ internal static class ZabbixVersion
     };
 
     /// <error>The command writes to Zabbix's tables, and does not know the schema of this version.</error>
-    private static DrException ZabbixVersionUnknown(INode node, Version version, string instead) => DrException.Refusal(
+    public static DrException ZabbixVersionUnknown(INode node, Version version, string instead) => DrException.Refusal(
         DrErrorKind.Precondition,
         node.Name,
         "Checking the version of Zabbix's database",
-        $"it is {version}, but this version of ZabbixDR knows the tables of {Known}",
-        $"Upgrade ZabbixDR. {instead}");
+        WhyUnknown(version)!,
+        $"{(version.Minor % 2 == 1 ? "Finish the upgrade to a release of Zabbix" : "Upgrade ZabbixDR")}. {instead}");
 }

@@ -25,6 +25,9 @@ public sealed record PgKeptData
     /// <summary>Why Remove-PgKeptData refuses to remove the directory; null if it can be removed.</summary>
     public string? Needed { get; init; }
 
+    /// <summary>Whether it may have history and trends that were neither carried over nor given up.</summary>
+    public bool HasLaterHistory { get; init; }
+
     /// <summary>Names a directory by its node and its path, so that a command accepts <c>NODE:PATH</c>.</summary>
     /// <exception cref="FormatException">The text has another format.</exception>
     public static PgKeptData Parse(string text)

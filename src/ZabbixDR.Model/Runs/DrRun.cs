@@ -83,6 +83,9 @@ public record DrRun
     /// <summary>What the run has left for you to do. The list does not change when you have done it.</summary>
     public IReadOnlyList<string> ToDo { get => field.Listed(); init; } = [];
 
+    /// <summary>What came back, what was lost, and what was held back in the data that it has recovered.</summary>
+    public IReadOnlyList<PgRecoveryFinding> Findings { get => field.Listed(); init; } = [];
+
     /// <summary>The archived files that a rebuild does not restore, for each host.</summary>
     public IReadOnlyList<DrOtherFiles> OtherFiles { get => field.Listed(); init; } = [];
 

@@ -33,21 +33,16 @@ public sealed record PgPointInTimeRestore : DrRun
     /// <summary>Facts about the recovered database from before the service used it, by name.</summary>
     public required IReadOnlyDictionary<string, string> Checks { get; init => field = value.Listed(); }
 
-    /// <summary>
-    /// What came back, what was lost, and which actions in the recovered data will run or were suppressed.
-    /// </summary>
-    public IReadOnlyList<PgRecoveryFinding> Findings { get => field.Listed(); init; } = [];
-
     /// <summary>The full backup that was taken afterwards; null if it was skipped, and is still due.</summary>
     public required string? Backup { get; init; }
 
     /// <summary>The directory with the old data on <see cref="Node"/>; null if it was overwritten or lost.</summary>
     public required string? KeptData { get; init; }
 
-    /// <summary>What -KeepHistory has copied; null without it, and if that failed.</summary>
+    /// <summary>The history that was copied from the old data; null if none was, or if that failed.</summary>
     public ZabbixHistoryRestore? History { get; init; }
 
-    /// <summary>Why -KeepHistory failed; null if it did not.</summary>
+    /// <summary>Why the history could not be copied; null if that did not fail.</summary>
     public string? HistoryFailure { get; init; }
 
     internal bool HasHistoryCrashedServer { get; init; }

@@ -1,7 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>
-/// A fact about the data of a point-in-time recovery: what it changes, or which actions will run in it.
+/// A fact about recovered data: what it changes, or which actions will run in it.
 /// </summary>
 /// <param name="Id">The subject, such as hosts.back or alerts. The manual lists all.</param>
 /// <param name="Text">The fact, in one line.</param>

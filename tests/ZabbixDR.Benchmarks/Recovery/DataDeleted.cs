@@ -10,7 +10,7 @@ internal sealed class DataDeleted(TwoSiteLab lab, int gibibytes, bool onXfs) : D
 {
     public override string Name => "point-in-time recovery";
 
-    public override string Command => $"Restore-PgPointInTime '{Target:O}'";
+    public override string Command => $"Restore-PgPointInTime '{Target:O}' -SkipHistory";
 
     public override string Section => "data-deleted";
 

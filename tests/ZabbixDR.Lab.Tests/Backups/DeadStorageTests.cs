@@ -102,7 +102,9 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
             await Lab.QueryAsync("pg-siteA", "zabbix", "SELECT pg_create_restore_point('next'), pg_switch_wal()");
         await UntilAsync("(Get-PgArchiverStatus).IsFailing", "True");
         Assert.Contains("another server used this timeline", await TypeAsync(Check), StringComparison.Ordinal);
-        await TypeAsync("Invoke-PatroniSwitchover; Invoke-PgBackRestBackup Full");
+        var refusal = await TypeAsync("try { Invoke-PatroniSwitchover } catch { $_.FullyQualifiedErrorId }");
+        Assert.Contains("ArchivingFails", refusal, StringComparison.Ordinal);
+        await TypeAsync("Invoke-PatroniSwitchover -AcceptWalGap; Invoke-PgBackRestBackup Full");
         await TypeAsync("Reset-PatroniMember pg-siteA -DiscardWal -Wait");
         Assert.Contains("Pass", await TypeAsync(Check), StringComparison.Ordinal);
     }

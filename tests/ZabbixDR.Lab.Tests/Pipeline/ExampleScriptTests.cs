@@ -123,8 +123,8 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
 
             var log = await TypeAsync(paragraphs[2]);
 
-            Assert.DoesNotContain("WARNING: not examined:", log, StringComparison.Ordinal);
-            Assert.Contains("WARNING: users that come back", log, StringComparison.Ordinal);
+            Assert.DoesNotMatch("WARNING: (not examined|users|all sessions|Zabbix's housekeeper|ids)", log);
+            Assert.Equal(1, (await frontend.AskAsync("host.get", """{"limit":1}""")).GetArrayLength());
             Assert.Equal(users, await Lab.QueryAsync(await Lab.LeaderAsync(), "zabbix", Users));
         }
         finally

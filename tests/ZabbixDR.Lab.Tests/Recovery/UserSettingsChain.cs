@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace ZabbixDR.Lab.Tests;
 
@@ -67,6 +68,8 @@ public abstract class UserSettingsChain(LabFixture fixture) : RecoveryChain(fixt
         Run("Invoke-PgBackRestBackup Diff");
         await QueryAsync("CREATE DATABASE \"Wiki's\"");
         RequireDatabases(Preview("Restore-PgPointInTime -Latest"));
+        var refusal = Refuse("Restore-PgPointInTime -Immediate", "OtherDatabasesAffected", "Wiki's, reports");
+        RequireDatabases(Preview(Regex.Match(refusal, "Restore-PgPointInTime .*'reports'").Value));
         for (var segment = 1; segment <= 30; segment++)
         {
             await QueryAsync("SELECT txid_current(), pg_switch_wal()");
@@ -211,7 +214,7 @@ public abstract class UserSettingsChain(LabFixture fixture) : RecoveryChain(fixt
     private static void RequireDatabases(string question)
     {
         var loses = question.Split("Loses:")[^1].Split("Keeps:")[0];
-        Assert.True(loses.Contains("instance: Wiki's, ") && loses.Contains(", reports"), loses);
+        Assert.True(loses.Contains("instance: Wiki's, reports"), loses);
     }
 
     private static string Find(string output) =>

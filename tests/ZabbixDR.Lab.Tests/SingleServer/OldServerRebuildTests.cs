@@ -70,10 +70,9 @@ public sealed class OldServerRebuildTests(LabFixture fixture, ITestOutputHelper 
         Assert.All(runs, run => Assert.Equal("Succeeded", $"{run["Status"]}"));
         var warned = await TypeAsync("@($global:warned.Message) + $global:result.ToDo");
         Assert.Contains($"the removal of {DefaultSite}", warned, StringComparison.Ordinal);
-        Assert.Contains(ListWorkFolders, warned, StringComparison.Ordinal);
+        Assert.Equal("", await ShellAsync(ListWorkFolders));
         Assert.Equal(data, await _services.DescribeDataAsync());
         await RequireUnsupportedItemNamedAsync();
-        await DeleteWorkFoldersAsync();
         await _services.RequireAllAsync();
         var others = Assert.Single(await ListAsync($"(Get-DrRun {runs[^1]["Id"]}).OtherFiles"));
         string[] kept = [DefaultSite, .. Texts(others["HostPaths"])];

@@ -12,13 +12,14 @@ public sealed class SingleServerNewerZabbixTests(LabFixture fixture) : SingleSer
 
     [Fact]
     [Trait(TestMethod.MinutesTrait, "4")]
-    public async Task A_rebuild_announces_the_upgrade_and_its_backup_rolls_the_upgrade_back()
+    public async Task A_rebuild_upgrades_only_with_consent_and_its_backup_rolls_the_upgrade_back()
     {
         await BeginWithOldZabbixAsync();
         await ReplaceHostAsync();
-        var plan = Assert.Single(Run("New-DrPlan { Restore-DrCluster }").As<DrPlan>());
+        Refuse("Restore-DrCluster", "ZabbixWouldUpgrade", "-UpgradeSchema", "Nothing was changed");
+        var plan = Assert.Single(Run("New-DrPlan { Restore-DrCluster -UpgradeSchema }").As<DrPlan>());
 
-        var runs = Run("Restore-DrCluster");
+        var runs = Run("Restore-DrCluster -UpgradeSchema");
 
         Assert.Contains(plan.Observed, fact => fact.Value.Contains("from 6.0 to 7.0", StringComparison.Ordinal));
         Assert.Contains(runs.Warnings, text => text.Contains("from 6.0 to 7.0", StringComparison.Ordinal));

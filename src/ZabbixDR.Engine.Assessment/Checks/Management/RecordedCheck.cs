@@ -42,7 +42,7 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
     private static readonly string[] s_optional =
     [
         "zabbix.alerts", "zabbix.items", "backup.kept", "recovery.leftovers", "recovery.older-programs",
-        "monitoring.receiver",
+        "monitoring.receiver", "recovery.retention",
     ];
 
     // The profile Observe does these itself, unless etcd refuses it.

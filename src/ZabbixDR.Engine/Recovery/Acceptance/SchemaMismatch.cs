@@ -119,6 +119,10 @@ internal sealed partial record SchemaMismatch(
         "The data was not put into service. Recover again with -LeaveZabbixStopped, then install the matching "
             + "version of Zabbix, and start it.");
 
+    /// <error>The installed Zabbix server would upgrade the schema, and nobody has agreed to that.</error>
+    public DrException ZabbixWouldUpgrade(string? node, string remedy) => DrException.Of(
+        DrErrorKind.Precondition, node, "Comparing Zabbix with its schema", $"the database has {this}", remedy);
+
     /// <error>A new host has another major version of Zabbix than the database in use.</error>
     public DrException ZabbixServerDiffers() => DrException.Refusal(
         DrErrorKind.Precondition,

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
@@ -20,7 +21,11 @@ internal sealed record AdvisedRebuild(ClusterRestoreRequest Request, string? Dec
         if (run.Plan.Request is not ClusterRestoreRequest request)
         {
             var files = run.Plan.Request as HostFilesRequest;
-            AdvisedRebuild again = new(Plain.Request with { LeaveZabbixStopped = files?.LeaveZabbixStopped is true });
+            AdvisedRebuild again = new(Plain.Request with
+            {
+                LeaveZabbixStopped = files?.LeaveZabbixStopped is true,
+                UpgradeSchema = files?.UpgradeSchema is true,
+            });
             return files is { IsOfPast: true }
                 ? again with { Decision = "It had a target in the past. If you still want that, add it again." }
                 : again;
@@ -34,10 +39,15 @@ internal sealed record AdvisedRebuild(ClusterRestoreRequest Request, string? Dec
     }
 
     /// <summary>Finds the parameter that lifts a refusal; null if none helps, or the request has it.</summary>
-    public static AdvisedRebuild? FindWay(ClusterRestoreRequest request, DrException refusal) =>
-        refusal.Cause is OtherPath path && Along(path, request) is var other && other != request
-            ? new(other, path.Decision, path.Loses)
-            : null;
+    public static AdvisedRebuild? FindWay(ClusterRestoreRequest request, DrException refusal) => refusal switch
+    {
+        { Cause: OtherPath path } when Along(path, request) is var other && other != request =>
+            new(other, path.Decision, path.Loses),
+        { Id: nameof(SchemaMismatch.ZabbixWouldUpgrade) } when !request.LeaveZabbixStopped => new(
+            request with { LeaveZabbixStopped = true },
+            $"Zabbix stays stopped, because {refusal.CameBack}. Install the old version, or use -UpgradeSchema."),
+        _ => null,
+    };
 
     private static ClusterRestoreRequest Along(OtherPath path, ClusterRestoreRequest request) => path switch
     {

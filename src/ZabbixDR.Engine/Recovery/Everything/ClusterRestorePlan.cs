@@ -8,6 +8,7 @@ using ZabbixDR.Engine.Recovery.Everything.Surviving;
 using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Ids;
@@ -28,6 +29,8 @@ namespace ZabbixDR.Engine.Recovery.Everything;
 /// </summary>
 public static class ClusterRestorePlan
 {
+    internal const string LaterValues = "later history";
+
     private const string IsRecovered = "Its data is recovered, and PostgreSQL was shut down cleanly.";
     private const string AtDamage = ". If a WAL segment turns out to be damaged, also everything from that segment on";
     private const string NoUndo = "Cannot be undone: new writes are in the new timeline only.";
@@ -42,6 +45,7 @@ public static class ClusterRestorePlan
     public static void Check(DeploymentSession deployment, ClusterRestoreRequest request)
     {
         RebuildLayout.Of(deployment.Topology).Check(deployment);
+        request.RequireConsistent();
         if (request.Node is { } name && deployment.Nodes.With(NodeRole.Postgres).All(node => node.Name != name))
         {
             throw PointInTimeErrors.NotAServer(name);
@@ -107,6 +111,7 @@ public static class ClusterRestorePlan
             .ConfigureAwait(false);
         RebuildRules.RequireLost(state);
         state.Drift.Require(RebuildAgreements.Database);
+        RebuildRules.RequireNoUpgrade(hosts, isAllowed: request.UpgradeSchema || request.LeaveZabbixStopped);
         var facts = await ClusterToRestore.ReadAsync(deployment, state, (hosts, archives), request, run, cancellation)
             .ConfigureAwait(false);
         var plan = Draft(deployment, state, facts, run).ToPlan(deployment, run, request);
@@ -131,11 +136,17 @@ public static class ClusterRestorePlan
         var steps = Steps(deployment, run, facts);
         var backup = steps.OfType<TakeFullBackup>().Single();
         var source = facts.StartsAt is null ? $"from backups{time}" : "on the data that has survived";
+        string[] later = facts.HasLaterValues ? [$"{facts.Target.Node.Name}:{facts.Target.AsidePath}"] : [];
         return new PlanDraft($"Rebuild the whole deployment {source}", steps)
         {
             Loses = facts.Loss + (facts is { StopsAtGap: true, Path.Gap: null, StartsAt: null } ? AtDamage : "")
                 + EarlierDatabase.Loss(facts.Path.Use),
-            ToDo = [.. EarlierDatabase.ToDo(deployment.Topology, facts.Path.Use, backup.Repository)],
+            ToDo =
+            [
+                .. EarlierDatabase.ToDo(deployment.Topology, facts.Path.Use, backup.Repository),
+                .. later.Select(path => "The history and trends since the target are only in the old data. If you "
+                    + $"trust it, carry them over: Restore-ZabbixHistory {path}"),
+            ],
             Observed =
             [
                 new("set", $"{set.Label} in repository {set.Repository}, of database {set.SystemIdentifier}"),
@@ -143,6 +154,7 @@ public static class ClusterRestorePlan
                 new("recovered on", $"{facts.Target.Node.Name}, {facts.Target.DataDirectory}"),
                 .. RebuildLayout.Of(deployment.Topology).Observed(facts),
                 .. EmptyInstance.Observed(state),
+                .. later.Select(path => new DrObservation(LaterValues, path)),
                 .. facts.Notices,
                 .. RebuildNotices.OfRenewal(deployment.Topology, steps),
             ],
@@ -222,6 +234,10 @@ public static class ClusterRestorePlan
                     .Plan(target.Node, server, layout.PatroniNodes(facts), facts.Zabbix.Select(one => one.Node))
                     .WithoutChanges(),
                 AdvanceIds.Plan(target, server, primary: null),
+                PrepareRecoveredData.Plan(target, server, facts.Chosen, facts.Zabbix.Count > 0, primary: null) with
+                {
+                    Chosen = facts.Chosen,
+                },
                 StopStandaloneServer.Plan(target, server),
                 LinkWal.Plan(target, LayoutOf(target)),
                 .. layout.CorrectSettings(facts, postgres.User),
@@ -234,9 +250,11 @@ public static class ClusterRestorePlan
             .. PlanSteps.InParallel(deployment.Nodes.All.Where(RecordItems.IsFor)
                 .Select(node => RecordItems.Plan(node, target.Node, run))),
             .. Start(node => node.Name == target.Node.Name),
-            facts.Zabbix.Count == 0
-                ? null
-                : CompareZabbixSchema.Plan(target.Node, BackUp(canKeep ? new(null, "before-upgrade") : null)),
+            facts.Zabbix.Count == 0 ? null : CompareZabbixSchema
+                .Plan(target.Node, BackUp(canKeep ? new(null, "before-upgrade") : null)).Before(facts.Zabbix) with
+            {
+                RefusesUpgrade = !facts.MayUpgradeSchema,
+            },
             .. PlanSteps.InParallel(facts.Zabbix.Select(DrPlanStep (server) => facts.LeavesZabbixStopped
                 ? LiftFence.UntilStart(server.Node, server.Unit, enablesAlways: true)
                 : UnfenceUnit.Plan(server.Node, server.Unit, PrimaryIsUp))),

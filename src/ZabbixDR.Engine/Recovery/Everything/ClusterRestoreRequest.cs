@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Everything.Surviving;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -22,7 +23,7 @@ namespace ZabbixDR.Engine.Recovery.Everything;
 /// <summary>The request to rebuild a deployment of which only backups are left.</summary>
 /// <param name="Node">The node on which PostgreSQL is restored; null for the first one.</param>
 /// <param name="Timeline">The timeline to follow; null if the archive has only one end.</param>
-public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : RecoveryRequest
+public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : RecoveryRequest, IPreparationOptions
 {
     /// <summary>For each node, the path of the archive that tells which other services it had; null for none.</summary>
     public IReadOnlyDictionary<string, string>? Archives { get; init; }
@@ -64,12 +65,37 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool LeaveZabbixStopped { get; init; }
 
+    /// <summary>Whether a newer Zabbix may upgrade the schema.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool UpgradeSchema { get; init; }
+
+    /// <summary>Whether all escalations and unsent alerts of the recovered data are held back.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HoldAlerts { get; init; }
+
+    /// <summary>Whether all retention jobs and the housekeeper are suspended.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SuspendRetention { get; init; }
+
+    /// <summary>Whether the actions that were pending at the target run again.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ResendAlerts { get; init; }
+
+    /// <summary>Whether sessions, tokens, users and passwords work as they did at the target.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool RestoreLogins { get; init; }
+
+    /// <summary>Whether retention stays on even if it deletes recovered data.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AllowRetention { get; init; }
+
     /// <summary>The request for the first run, which restores these archives.</summary>
     public HostFilesRequest Files(IReadOnlyDictionary<string, string> archives) => new(archives)
     {
         AdmitNewAddress = AdmitNewAddress,
         IsOfPast = AsOf is not null,
         LeaveZabbixStopped = LeaveZabbixStopped,
+        UpgradeSchema = UpgradeSchema,
     };
 
     internal override Task<DrPlan> PlanAsync(
@@ -120,6 +146,9 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
     internal override LeftData DataLeftOn(RunHistory history, string node, NodeRole role) =>
         new(history, LeftDataKind.HalfRebuilt);
 
+    internal override bool LeavesLaterValues(DrPlan plan) =>
+        plan.Observed.Any(fact => fact.Name == ClusterRestorePlan.LaterValues);
+
     internal override bool KeepsZabbixStopped(RunHistory history) => LeaveZabbixStopped;
 
     internal override Overtaking? FindOvertaking(RunHistory history, RunLeftovers found) =>
@@ -164,7 +193,9 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
         .With(nameof(AdmitNewAddress), AdmitNewAddress)
         .With(nameof(StopAtWalGap), StopAtWalGap)
         .With(nameof(AcceptDamage), AcceptDamage)
-        .With(nameof(LeaveZabbixStopped), LeaveZabbixStopped);
+        .With(nameof(LeaveZabbixStopped), LeaveZabbixStopped)
+        .With(nameof(UpgradeSchema), UpgradeSchema)
+        .With(this);
 
     internal override async Task<(DrException Failure, NewAttempt? Instead)> ExplainAsync(
         DeploymentSession deployment, DrPlan plan, DrException failure, CancellationToken cancellation)

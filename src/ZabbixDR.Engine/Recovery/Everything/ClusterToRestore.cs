@@ -8,6 +8,7 @@ using ZabbixDR.Engine.Recovery.Everything.Surviving;
 using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -42,6 +43,15 @@ internal sealed record ClusterToRestore(
     public bool AcceptsDamage { get; init; }
 
     public bool LeavesZabbixStopped { get; init; }
+
+    public bool MayUpgradeSchema { get; init; }
+
+    /// <summary>What the user has chosen for the recovered data.</summary>
+    public CutoverNotes Chosen { get; init; } = new(HoldAlerts: false, SuspendRetention: false);
+
+    /// <summary>Whether the target's old data is of the same database, and has values from after the goal.</summary>
+    public bool HasLaterValues => Chosen.GoesBack && OldData.Contains(Target)
+        && Found.GetValueOrDefault(Target.Node.Name)?.Control?.SystemIdentifier == Path.Set.SystemIdentifier;
 
     public IReadOnlyList<DrObservation> Notices { get; init; } = [];
 
@@ -165,6 +175,8 @@ internal sealed record ClusterToRestore(
             MayMissCommits = request.StopAtWalGap,
             AcceptsDamage = request.AcceptDamage,
             LeavesZabbixStopped = request.LeaveZabbixStopped,
+            MayUpgradeSchema = request.UpgradeSchema || request.LeaveZabbixStopped,
+            Chosen = request.ToNotes(goesBack: search.Target.Kind != RecoveryTargetKind.Latest || path.Gap is not null),
             Notices = [.. RebuildNotices.OfSchema(hosts.Select(host => host.Zabbix), request.LeaveZabbixStopped)],
 
             // Another repository may have the segment whole. The run's error tells.

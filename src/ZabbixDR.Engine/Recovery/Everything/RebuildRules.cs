@@ -74,4 +74,19 @@ internal static class RebuildRules
             "Preparing to rebuild the whole deployment from backups",
             found,
             RebuildLayout.Of(state.Topology).IfNotLost);
+
+    /// <exception cref="DrException"><c>ZabbixWouldUpgrade</c>.</exception>
+    public static void RequireNoUpgrade(IEnumerable<NewHost> hosts, bool isAllowed)
+    {
+        var servers = hosts.Where(host => host.Node.Definition.Roles.Contains(NodeRole.ZabbixServer)).ToList();
+        if (!isAllowed && servers is [{ Zabbix: { } first }, ..]
+            && servers.TrueForAll(host => host.Zabbix is { IsUpgrade: true }))
+        {
+            throw first.ZabbixWouldUpgrade(
+                    servers[0].Node.Name,
+                    $"Install Zabbix {first.Schema} on the new hosts. Or repeat the command with -LeaveZabbixStopped, "
+                        + "or with -UpgradeSchema to upgrade after a full backup.")
+                .After(ChangeReport.Nothing);
+        }
+    }
 }

@@ -61,12 +61,12 @@ internal sealed class ClusterPhases(DeploymentSession deployment, PointInTimeRec
 
     // Zabbix stops before its database, and its last ids are read in between. Patroni's primary stops last, or a
     // standby would promote itself.
-    protected override IEnumerable<DrPlanStep?> Stop(DrPlanStep? readIds) =>
+    protected override IEnumerable<DrPlanStep?> Stop(IEnumerable<DrPlanStep?> readLast) =>
     [
         NoOtherLeader with { Id = "verify-members" },
         EarlyStandbys is [] ? null : VerifyPrimary("verify-primary-again", advice: null),
         .. PlanSteps.InParallel([.. FenceZabbix(), .. EarlyStandbys.Select(FencePatroni)]),
-        readIds,
+        .. readLast,
         VerifyPrimary("verify-primary-last", advice: null),
         .. PlanSteps.InParallel(Standbys.Except(EarlyStandbys).Select(FencePatroni)),
         Recovery.Primary is { } primary ? FencePatroni(primary) : null,

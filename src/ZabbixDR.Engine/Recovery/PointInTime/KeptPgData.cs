@@ -9,6 +9,7 @@ using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime;
 
@@ -69,26 +70,35 @@ public static class KeptPgData
                 KeptAt = RunIdentity.TimeOf(one.Run),
                 Size = await SizeAsync(deployment, node, one.Path, stop).ConfigureAwait(false),
                 Needed = WhyNeeded(runs, one.Run, unread),
+                HasLaterHistory = MayHaveLaterHistory(runs.GetValueOrDefault(one.Run), one.Path, one.Run)
+                    && !await IsCarriedAsync(node, one.Path, stop).ConfigureAwait(false),
             })).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Removes a kept data directory.</summary>
+    /// <summary>Refuses data that a rollback needs, or whose history was neither carried over nor given up.</summary>
+    /// <param name="data">The directory, as <see cref="ListAsync"/> returns it.</param>
+    /// <param name="discardsHistory">Whether the user gives its history up.</param>
+    /// <exception cref="DrException"><c>KeptDataNeeded</c>, <c>KeptDataHasHistory</c>.</exception>
+    public static void RequireRemovable(PgKeptData data, bool discardsHistory)
+    {
+        if (data.Needed is not null || (data.HasLaterHistory && !discardsHistory))
+        {
+            throw data.Needed is { } why ? KeptDataNeeded(data, why) : KeptDataHasHistory(data);
+        }
+    }
+
+    /// <summary>Removes a kept data directory that <see cref="RequireRemovable"/> accepts.</summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="data">The directory, as <see cref="ListAsync"/> returns it.</param>
     /// <param name="permit">The user's confirmation.</param>
     /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
-    /// <c>KeptDataNeeded</c>, <c>KeptDataInUse</c>, <c>RunHoldsNode</c>, and those of <see cref="INode"/>.
+    /// <c>KeptDataInUse</c>, <c>RunHoldsNode</c>, and those of <see cref="INode"/>.
     /// </exception>
     public static async Task RemoveAsync(
         DeploymentSession deployment, PgKeptData data, ChangePermit permit, CancellationToken cancellation)
     {
-        if (data.Needed is { } why)
-        {
-            throw KeptDataNeeded(data, why);
-        }
-
         var named = deployment.Nodes.Get(data.Node);
         var changing = await deployment.Nodes.ChangingAsync(named, permit, cancellation).ConfigureAwait(false);
         var node = await SharedNode.OfAsync(changing, cancellation).ConfigureAwait(false);
@@ -135,6 +145,19 @@ public static class KeptPgData
         return long.TryParse(size, NumberStyles.None, CultureInfo.InvariantCulture, out var bytes) ? bytes : null;
     }
 
+    /// <summary>What the journal says of the history. Without a journal, nothing shows that it was saved.</summary>
+    internal static bool MayHaveLaterHistory(RunHistory? history, string path, string run) =>
+        path.EndsWith($".before-{run}", StringComparison.Ordinal)
+        && (history is null || (history.Plan.Request is RecoveryRequest request
+            && request.LeavesLaterValues(history.Plan)
+            && !PointInTimeResult.FactsOf(history.Describe()).Keys
+                .Any(fact => fact is PointInTimeFacts.History or PointInTimeFacts.NoLaterValues)));
+
+    // carry-history.sh writes this file.
+    private static async Task<bool> IsCarriedAsync(INode node, string path, CancellationToken cancellation) =>
+        (await DrException.TryAsync(() => NodeFiles.NamesAsync(node, path, cancellation)).ConfigureAwait(false))
+        .Value?.Contains("zabbixdr.history-carried") is true;
+
     /// <summary>Why the data that a run kept is still needed; null if it is not.</summary>
     internal static string? WhyNeeded(
         IReadOnlyDictionary<string, RunHistory> runs, string run, IReadOnlyList<DrException> unread)
@@ -164,6 +187,14 @@ public static class KeptPgData
         $"Removing {data.Path}",
         why,
         "First finish the run and bring the service back up. Get-DrScenario shows the next command.");
+
+    /// <error>The retained data directory has history and trends that were neither carried over nor given up.</error>
+    private static DrException KeptDataHasHistory(PgKeptData data) => DrException.Refusal(
+        DrErrorKind.Precondition,
+        data.Node,
+        $"Removing {data.Path}",
+        "it may have the only copy of the history and trends from after the recovery's target",
+        $"Carry them over first: Restore-ZabbixHistory {data.Node}:{data.Path}. Or give them up with -AcceptLoss.");
 
     /// <error>A process is using the retained data directory.</error>
     private static DrException KeptDataInUse(PgKeptData data, string user) => DrException.Of(

@@ -8,20 +8,48 @@ using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime;
 
-/// <summary>A recovery takes the whole instance back, so its question names each database beside Zabbix's.</summary>
-internal static class OtherDatabases
+/// <summary>The databases beside Zabbix's. A recovery takes the whole instance back, and so them too.</summary>
+/// <param name="Names">Their names; null if they could not be listed.</param>
+internal sealed record OtherDatabases(IReadOnlyList<string>? Names) : ErrorCause
 {
     private const uint FirstUserOid = 16384;
     private const int NameLength = 64;
 
-    // Each instance has the database postgres. It matters only if somebody has made a table there.
+    // Each instance has the database postgres. It matters only if somebody has made a table of their own there.
     private const string Query =
-        "SELECT coalesce(json_agg(datname), '[]') FROM pg_database WHERE datname !~ '^template[01]$' "
+        "SELECT coalesce(json_agg(datname), '[]') FROM pg_database WHERE NOT datistemplate "
         + "AND (datname <> current_database() OR EXISTS ("
-        + "SELECT FROM pg_class WHERE oid >= 16384 AND relkind = 'r' AND relpersistence <> 't'))";
+        + "SELECT FROM pg_class own WHERE oid >= 16384 AND relkind = 'r' AND relpersistence <> 't' AND NOT EXISTS ("
+        + "SELECT FROM pg_depend WHERE classid = own.tableoid AND objid = own.oid AND deptype = 'e')))";
+
+    public static OtherDatabases None { get; } = new([]);
 
     /// <summary>The words to append to a loss; empty if the instance has no other database.</summary>
-    public static async Task<string> DescribeAsync(
+    public string Describe() => Names switch
+    {
+        null => "; the same applies to any other database of this instance: they could not be listed",
+        [] => "",
+        _ => $"; the same applies to the other databases of this instance: {string.Join(", ", Names)}",
+    };
+
+    /// <exception cref="DrException"><c>OtherDatabasesAffected</c>.</exception>
+    public void RequireConsent(bool undoesCommits, PointInTimeRequest request)
+    {
+        if (undoesCommits && Names?.Except(request.RolledBackDatabases ?? []).ToList() is [_, ..] unnamed)
+        {
+            throw OtherDatabasesAffected(unnamed, request with { RolledBackDatabases = Names }).CausedBy(this);
+        }
+    }
+
+    /// <summary>How to get their later data, which stays in the archive of the timeline that is left.</summary>
+    public IEnumerable<string> ToDo(int timeline) => Names is not [_, ..] ? [] :
+    [
+        $"These databases went back too: {string.Join(", ", Names)}. To get their later data, dump it from a copy of "
+            + "the old state before its backups expire: "
+            + $"Invoke-PgRestoreDrill -Latest -TargetTimeline {timeline} -Keep",
+    ];
+
+    public static async Task<OtherDatabases> ReadAsync(
         DeploymentSession deployment, RecoveryFacts facts, CancellationToken cancellation)
     {
         // The damage that is to be undone may be in the catalog, so no failure here prevents the recovery.
@@ -36,14 +64,19 @@ internal static class OtherDatabases
         }
 
         names ??= await ReadFilesAsync(deployment, facts, cancellation).ConfigureAwait(false);
-        var others = names?.Except([postgres.Database]).Order(StringComparer.Ordinal);
-        return (others is null ? null : SafeText.Of(string.Join(", ", others))) switch
-        {
-            null => "; the same applies to any other database of this instance: they could not be listed",
-            "" => "",
-            var list => $"; the same applies to the other databases of this instance: {list}",
-        };
+        var others = names?.Except([postgres.Database]).Select(name => SafeText.Of(name));
+        return new(others?.Order(StringComparer.Ordinal).ToList());
     }
+
+    /// <error>The recovery would also undo the commits of other databases in the instance.</error>
+    private static DrException OtherDatabasesAffected(List<string> names, PointInTimeRequest accepting) =>
+        DrException.Refusal(
+            DrErrorKind.Precondition,
+            null,
+            "Planning the recovery",
+            $"it would also undo all later commits in the other databases of this instance: {string.Join(", ", names)}",
+            "Undo-ZabbixChange, Restore-ZabbixHost and Restore-PgTable leave them alone. To roll them back too: "
+                + $"{accepting.Command()}");
 
     /// <summary>Searches the file of pg_database, whose rows begin with the OID and the name.</summary>
     private static string? NameIn(ReadOnlySpan<byte> catalog, uint oid)

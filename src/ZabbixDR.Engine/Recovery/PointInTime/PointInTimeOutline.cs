@@ -24,11 +24,18 @@ internal static class PointInTimeOutline
             (true, false) => $"once the restore has begun, only from a standby, and only {Rollback("Patroni")}",
             _ => Rollback(isAlone ? "PostgreSQL" : "Patroni"),
         };
-        return new PlanOutline(Keeps(request), $"{start} {Until(request)}", rollback)
+        var keepsHistory = plan.First<KeepHistory>() is not null;
+        var until = Until(request, keepsHistory);
+        return new PlanOutline(Keeps(request, keepsHistory), $"{start} {until}", rollback)
         {
+            Beware =
+            [
+                .. plan.Observed.Where(fact => fact.Name == PointInTimePlan.SchemaObserved).Select(
+                    fact => $"history, alerts, logins and retention are not looked after: {fact.Value}"),
+            ],
             Loses = asks ? $"{plan.Loses}; and all further commits until the cutover" : null,
             Down = (plan.First<FenceUnit>(), ServiceIsUp(plan)),
-            DowntimeAfterYes = $"from the cutover, without another prompt, {Until(request)}",
+            DowntimeAfterYes = $"from the cutover, without another prompt, {until}",
             Phases = Phases(plan, asks, isAlone ? "server" : "cluster"),
         };
     }
@@ -41,18 +48,18 @@ internal static class PointInTimeOutline
         .. plan.ToDo.Select(task => $"Afterwards: {task}"),
     ];
 
-    public static string Keeps(PointInTimeRequest request) => request switch
+    public static string Keeps(PointInTimeRequest request, bool keepsHistory) => request switch
     {
-        { InPlace: true } => "no copy of the old data: the backup overwrites it",
-        { KeepHistory: true } => "history and trends, and a copy of the old data",
-        _ => "a copy of the old data; -KeepHistory would keep history and trends",
+        { InPlace: true } => "no copy of the old data, and no later history: the backup overwrites it",
+        _ when keepsHistory => "history and trends, and a copy of the old data",
+        _ => "a copy of the old data",
     };
 
     /// <summary>The end of the downtime.</summary>
-    public static string Until(PointInTimeRequest request) => request switch
+    public static string Until(PointInTimeRequest request, bool keepsHistory) => request switch
     {
         { LeaveZabbixStopped: true } => "until you start Zabbix",
-        { KeepHistory: true } => "until Zabbix is active again, and one restart of Zabbix at the end",
+        _ when keepsHistory => "until Zabbix is active again, and one restart of Zabbix at the end",
         _ => "until Zabbix is active again",
     };
 

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Restore;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.PointInTime.Steps;
+using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Ids;
@@ -107,11 +108,12 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
 
     /// <summary>Stops the service before the restore. What the data in use has is saved for the examination.</summary>
     public virtual IEnumerable<DrPlanStep?> StopBeforeRestore() =>
-        Stop(Primary is null ? null : SaveDataInUse.Plan(Target, Primary, Postgres));
+        Stop([Primary is null ? null : SaveDataInUse.Plan(Target, Primary, Postgres)]);
 
-    /// <summary>Stops the service for the cutover. The copy gets the ids that Zabbix has used meanwhile.</summary>
+    /// <summary>Stops the service for the cutover. The copy learns what Zabbix has done meanwhile.</summary>
     public IEnumerable<DrPlanStep?> StopForCutover() =>
-        Stop(AdvanceIds.Plan(Target, _copy, Serving).Again()).Prepend(WriteCheckpoint.Plan(Primary!));
+        Stop([VerifyPreparation.Plan(Target, _copy, Primary!), AdvanceIds.Plan(Target, _copy, Serving).Again()])
+            .Prepend(WriteCheckpoint.Plan(Primary!));
 
     public DrPlanStep RestoreBeside()
     {
@@ -154,11 +156,16 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
         Pauses ? Acceptance.WhilePaused() : Acceptance,
     ];
 
-    public DrPlanStep Examine() => ExamineRecoveredData.Plan(Target, _copy, Chosen);
+    public DrPlanStep Examine() => WithDefaults(ExamineRecoveredData.Plan(Target, _copy, Chosen));
 
     /// <summary>Shows the user the result, and asks whether it goes into service.</summary>
     public virtual IEnumerable<DrPlanStep?> ConfirmCutover() =>
-        [ConfirmExchange.Plan(Target, _copy, Primary!, Chosen) with { OtherDatabases = recovery.OtherDatabases }];
+    [
+        WithDefaults(ConfirmExchange.Plan(Target, _copy, Primary!, Chosen) with
+        {
+            OtherDatabases = recovery.OtherDatabases.Describe(),
+        }),
+    ];
 
     /// <summary>Ends the recovery on a new timeline, makes the data fit for service, and shuts it down.</summary>
     public virtual IEnumerable<DrPlanStep?> FinishRecovery() =>
@@ -166,8 +173,8 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
         EndRecovery.Plan(Target, _copy),
         Pauses ? Acceptance.AfterPause() : null,
         Primary is null ? SetPasswordsOfFiles() : CarryPasswordsOver.Plan(Target, _copy),
-        PrepareRecoveredData.Plan(Target, _copy, Request, stopsZabbix: recovery.Zabbix.Count > 0, primary: Serving),
         AdvanceIds.Plan(Target, _copy, Serving),
+        PrepareRecoveredData.Plan(Target, _copy, Request, stopsZabbix: recovery.Zabbix.Count > 0, primary: Serving),
         StopStandaloneServer.Plan(Target, _copy),
     ];
 
@@ -189,6 +196,7 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
         UnfenceUnit.Plan(Target.Node, Target.Unit, IsRecovered) with { PointOfNoReturn = true },
         WaitForWrites.For(deployment, Target.Node, "its new timeline", recovery.Path.Timeline, NoUndo),
         AfterStart(),
+        Request.LeaveZabbixStopped ? null : CompareZabbixSchema.PlanForResume(Target.Node, recovery.Zabbix),
         .. PlanSteps.InParallel([
             .. recovery.Zabbix.Select(DrPlanStep (zabbix) => Request.LeaveZabbixStopped
                 ? LiftFence.UntilStart(zabbix.Node, zabbix.Unit) with { UnlessFits = recovery.Target.Node.Name }
@@ -218,12 +226,16 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
     /// <summary>Carries the history over while the service runs, and deletes the work files.</summary>
     public virtual IEnumerable<DrPlanStep?> Complete() =>
     [
-        Request.KeepHistory ? KeepHistory.Plan(Target, Postgres.User, Set, Request.ExcludedItems) : null,
+        !recovery.KeepsHistory ? null : KeepHistory.Plan(Target, Postgres.User, Set, Request.ExcludedItems) with
+        {
+            IsDefault = !Request.KeepHistory,
+            MayBeUnreadable = !Request.KeepHistory && Primary is null,
+        },
         .. FinalSteps.DeleteWorkFiles(Target, BackupNode),
     ];
 
-    /// <summary>Stops Zabbix, then reads its last ids with the given step, and then stops the servers.</summary>
-    protected abstract IEnumerable<DrPlanStep?> Stop(DrPlanStep? readIds);
+    /// <summary>Stops Zabbix, then reads its last state with the given steps, and then stops the servers.</summary>
+    protected abstract IEnumerable<DrPlanStep?> Stop(IEnumerable<DrPlanStep?> readLast);
 
     protected abstract IEnumerable<DrPlanStep?> BeforeStart();
 
@@ -244,6 +256,9 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
 
     protected StopLeftoverServer StopLeftover(ServerToRecover server, string why) =>
         StopLeftoverServer.Plan(server.Node, server.DataDirectory, server.BinDirectory, Postgres.User, why);
+
+    private ExaminingStep WithDefaults(ExaminingStep step) =>
+        step with { GoesBack = recovery.GoesBack, KeepsHistory = recovery.KeepsHistory };
 
     private UnlinkWal KeepOldWal(WalVolume wal) =>
         UnlinkWal.Plan(Target.Node, Target.AsidePath, wal.Path, Postgres.User, Run) with

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery.PointInTime.History;
+using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
@@ -19,6 +20,8 @@ public static class PointInTimePlan
 {
     /// <summary>The observation that names the backup set.</summary>
     internal const string SetObserved = "set";
+
+    internal const string SchemaObserved = "unknown schema";
 
     // What a recovery loses if no database takes Zabbix's cache.
     private const string CachedValues =
@@ -56,18 +59,12 @@ public static class PointInTimePlan
         var (off, state) = (await fencing.ConfigureAwait(false), await reading.ConfigureAwait(false));
         var hosts = state.Descriptions.Hosts.ExceptBy(off.Select(node => node.Name), host => host.Name);
         state = state.With(new() { Hosts = [.. hosts] });
-        if ((request.KeepHistory || request.SuspendRetention || request.HoldAlerts) && state.Primary is { } primary)
-        {
-            const string Instead = "Or recover without -KeepHistory, -SuspendRetention and -HoldAlerts.";
-            await ZabbixVersion
-                .RequireKnownAsync(deployment.Postgres, deployment.Nodes.Get(primary.Name), Instead, cancellation)
-                .ConfigureAwait(false);
-        }
-
+        var unknownSchema = await FindUnknownSchemaAsync(deployment, state, request, cancellation)
+            .ConfigureAwait(false);
         var facts = await RecoveryFacts.ReadAsync(deployment, state, off, request, run, cancellation)
             .ConfigureAwait(false);
-        var others = await OtherDatabases.DescribeAsync(deployment, facts, cancellation).ConfigureAwait(false);
-        facts = facts with { OtherDatabases = others };
+        var others = await OtherDatabases.ReadAsync(deployment, facts, cancellation).ConfigureAwait(false);
+        facts = facts with { OtherDatabases = others, UnknownSchema = unknownSchema };
         return Draft(deployment, state, facts, request).ToPlan(deployment, run, request);
     }
 
@@ -91,15 +88,17 @@ public static class PointInTimePlan
         var phases = PointInTimePhases.Of(deployment, recovery);
         var along = request.Timeline is { } timeline ? $" on timeline {timeline}" : "";
         along += facts.Path.Gap is null ? "" : ", up to the gap in the WAL";
-        var commits = request.KeepHistory && facts.Loss.Since is not null
+        var commits = recovery.KeepsHistory && facts.Loss.Since is not null
             ? $"except history and trends, {facts.Loss.Text}"
             : phases.Loses(facts.Loss);
         var cached = recovery is { Primary: null, Zabbix.Count: > 0 } ? $"; and {CachedValues}" : "";
+        var left = recovery.Primary?.Status?.Timeline ?? facts.Path.Timeline;
+        var others = recovery.Undoes ? facts.OtherDatabases.ToDo(left) : [];
         return new PlanDraft($"Recover PostgreSQL to {request.Target}{along}", [.. Steps(deployment, recovery)])
         {
-            Loses = commits + facts.OtherDatabases + cached,
+            Loses = commits + facts.OtherDatabases.Describe() + cached,
             Reverts = facts.Reverts,
-            ToDo = [.. phases.ToDo, .. LinkByHand(recovery.Target)],
+            ToDo = [.. phases.ToDo, .. LinkByHand(recovery.Target), .. others],
             Observed = [.. Observe(recovery), .. phases.Observed],
         };
     }
@@ -166,6 +165,30 @@ public static class PointInTimePlan
         .. phases.Complete(),
     ];
 
+    // The run writes only to the recovered data, and checks its version once it has it. The rollback of an upgrade
+    // changes the version. Otherwise it is that of the data in use, so a demand can be refused before anything stops.
+    private static async Task<string?> FindUnknownSchemaAsync(
+        DeploymentSession deployment, DeploymentState state, PointInTimeRequest request, CancellationToken cancellation)
+    {
+        if (state.Primary is not { } primary || request.LeaveZabbixStopped)
+        {
+            return null;
+        }
+
+        var node = deployment.Nodes.Get(primary.Name);
+        var (version, _) = await DrException
+            .TryAsync(() => ZabbixVersion.ReadAsync(deployment.Postgres, node, cancellation)).ConfigureAwait(false);
+        if (version is null || version.Minor % 2 == 1 || ZabbixVersion.IsKnown(version))
+        {
+            return null;
+        }
+
+        const string Instead = "Or recover without -KeepHistory, -SuspendRetention and -HoldAlerts.";
+        return request.KeepHistory || request.SuspendRetention || request.HoldAlerts
+            ? throw ZabbixVersion.ZabbixVersionUnknown(node, version, Instead)
+            : ZabbixVersion.WhyUnknown(version);
+    }
+
     private static string[] LinkByHand(ServerToRecover target) => target.FormerWal is { } path
         ? [SafeText.Of($"In the last backup, pg_wal was a link to {path}. That folder is missing or unusable, so ")
             + "pg_wal is a folder on the volume of the data. To move it, stop PostgreSQL first."]
@@ -174,6 +197,7 @@ public static class PointInTimePlan
     private static void RequireValid(DeploymentSession deployment, PointInTimeRequest request)
     {
         HistoryErrors.RequireFitting(request);
+        request.RequireConsistent();
         _ = (deployment.Postgres, deployment.PgBackRest);
         if (request.Target.AsTime > Clock.Now)
         {
@@ -192,6 +216,7 @@ public static class PointInTimePlan
             new(SetObserved, $"{set.Label} in {origin}"),
             new("timeline", recovery.Path.Timeline.ToString(CultureInfo.InvariantCulture)),
             .. recovery.Servers.Select(server => new DrObservation($"{server.Node.Name} PostgreSQL", server.Found)),
+            .. recovery.UnknownSchema is { } why ? new DrObservation[] { new(SchemaObserved, why) } : [],
             .. recovery.Off.Select(node => new DrObservation(node.Name, "fenced by the operator; left out")),
             .. recovery.Path.Gap is { Hole: { } hole } ? new DrObservation[] { new("WAL gap", hole) } : [],
             new("recovered on", $"{target.Node.Name}, {target.DataDirectory}"),

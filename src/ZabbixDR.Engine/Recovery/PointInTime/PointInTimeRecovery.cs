@@ -40,6 +40,21 @@ internal sealed record PointInTimeRecovery(
     public bool StopsFirst =>
         Request.StopFirst || Request.InPlace || Primary is null || Request.Target.Kind == RecoveryTargetKind.Latest;
 
+    /// <summary>Whether the recovered data may lack commits, because they are undone or behind a gap.</summary>
+    public bool GoesBack => Undoes || Path.Gap is not null;
+
+    /// <summary>Whether the user has chosen to undo commits.</summary>
+    public bool Undoes =>
+        Request.Target.Kind != RecoveryTargetKind.Latest || (Primary is not null && Request.Timeline is not null);
+
+    /// <summary>Whether it carries the history over. Old data that needs a recovery to its end is damaged.</summary>
+    public bool KeepsHistory => Request.KeepHistory
+        || (Request is { InPlace: false, SkipHistory: false } && UnknownSchema is null && Target.HasData
+            && (Primary is null ? Undoes : GoesBack));
+
+    /// <inheritdoc cref="RecoveryFacts.UnknownSchema"/>
+    public string? UnknownSchema { get; init; }
+
     /// <summary>The step that looks for members of Patroni that the recovery does not stop.</summary>
     public VerifyNoOtherLeader? NoOtherLeader { get; init; } = EtcdMember is null
         ? null
@@ -52,7 +67,7 @@ internal sealed record PointInTimeRecovery(
     public FreeSpace? Leaves { get; init; }
 
     /// <inheritdoc cref="RecoveryFacts.OtherDatabases"/>
-    public string OtherDatabases { get; init; } = "";
+    public OtherDatabases OtherDatabases { get; init; } = OtherDatabases.None;
 
     /// <summary>Whether the primary fails to archive its WAL, so that no backup can complete.</summary>
     public bool IsArchivingBroken { get; init; }
@@ -98,8 +113,10 @@ internal sealed record PointInTimeRecovery(
             throw obstacle;
         }
 
+        facts.OtherDatabases.RequireConsent(recovery.Undoes, request);
         return recovery with
         {
+            UnknownSchema = facts.UnknownSchema,
             Links = facts.Links ?? recovery.Links,
             Off = facts.Off,
             OtherDatabases = facts.OtherDatabases,

@@ -2,6 +2,8 @@ using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Acceptance;
+using ZabbixDR.Engine.Recovery.PointInTime.Steps;
+using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
@@ -22,7 +24,8 @@ namespace ZabbixDR.Engine.Recovery.PointInTime;
 /// <param name="Timeline">The timeline to follow; null for the current timeline of the cluster.</param>
 /// <param name="Node">The node to recover on; null for the primary.</param>
 public sealed record PointInTimeRequest(
-    RecoveryTarget Target, string? Set, int? Repository, int? Timeline, string? Node) : UndoableRequest
+    RecoveryTarget Target, string? Set, int? Repository, int? Timeline, string? Node)
+    : UndoableRequest, IPreparationOptions
 {
     /// <summary>Sites and nodes that do not answer, and that the operator has fenced.</summary>
     public IReadOnlyCollection<string> Fenced { get; init; } = [];
@@ -42,10 +45,32 @@ public sealed record PointInTimeRequest(
     /// <summary>Whether the retention jobs and the housekeeper are suspended in the recovered data.</summary>
     public bool SuspendRetention { get; init; }
 
+    /// <summary>Whether the actions that were pending at the target run again.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ResendAlerts { get; init; }
+
+    /// <summary>Whether sessions, tokens, users and passwords work as they did at the target.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool RestoreLogins { get; init; }
+
+    /// <summary>Whether retention stays on even if it deletes recovered data.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AllowRetention { get; init; }
+
+    /// <summary>The password of the last super admin, if otherwise none could log in; null to ask.</summary>
+    public TrustedPassword? TrustedPassword { get; init; }
+
+    /// <summary>The other databases of the instance that may go back too; null for none.</summary>
+    public IReadOnlyList<string>? RolledBackDatabases { get; init; }
+
+    /// <summary>Whether the history and trends since the target are given up.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SkipHistory { get; init; }
+
     /// <summary>Whether the user starts the Zabbix servers afterwards.</summary>
     public bool LeaveZabbixStopped { get; init; }
 
-    /// <summary>Whether Zabbix's history and trends are carried from the old data into the recovered one.</summary>
+    /// <summary>Whether the recovery is refused unless it can carry the history and trends over.</summary>
     public bool KeepHistory { get; init; }
 
     /// <summary>Patterns of the items whose history is not carried, as /HOST/KEY.</summary>
@@ -98,7 +123,7 @@ public sealed record PointInTimeRequest(
             yield return $"The WAL that has outlived the old data is in {wal.Data}. Remove-PgKeptData removes it.";
         }
 
-        if (!KeepHistory && !InPlace && !isComplete && !hasNoData)
+        if (plan.First<KeepHistory>() is null && !SkipHistory && !InPlace && !isComplete && !hasNoData)
         {
             yield return "The history and trends since the target are only in the kept data. To carry them over: "
                 + $"Get-PgKeptData | Where-Object Run -eq {plan.Id} | Restore-ZabbixHistory";
@@ -110,6 +135,10 @@ public sealed record PointInTimeRequest(
                 + (plan.IsForSingleServer() ? "" : " Patroni rewinds the old data of a database host.");
         }
     }
+
+    internal override bool LeavesLaterValues(DrPlan plan) => !SkipHistory
+        && (Target.Kind != RecoveryTargetKind.Latest || plan.First<KeepHistory>() is not null || StopAtWalGap)
+        && !plan.Steps.Any(step => step is MoveDataAside { HasNoData: true });
 
     internal override bool CanDropNodes(RunHistory history) => new InterruptedRecovery(history).CanDropNodes;
 
@@ -138,7 +167,8 @@ public sealed record PointInTimeRequest(
 
     // The recovered data is gone or cannot serve, and the old data can.
     internal override bool IsUndoneAfter(DrException failure) =>
-        failure.Id is nameof(PointInTimeErrors.CopyTooLarge) or nameof(SchemaMismatch.ZabbixSchemaDiffers);
+        failure.Id is nameof(PointInTimeErrors.CopyTooLarge) or nameof(SchemaMismatch.ZabbixSchemaDiffers)
+        || (failure.Id == nameof(PreparationErrors.NoSuperAdminLeft) && !InPlace);
 
     // A single server has no standby with the old data.
     internal override DrException? NoUndo(RunHistory history) =>
@@ -201,7 +231,9 @@ public sealed record PointInTimeRequest(
 
     internal CmdletCall Command() => new CmdletCall("Restore-PgPointInTime")
         .With(Target.Value is null ? $"{Target.Kind}" : $"Target{Target.Kind}", (object?)Target.Value ?? true)
-        .With("Exclusive", Target.IsExclusive)
+        .With("Exclusive", Target is { Kind: RecoveryTargetKind.Xid, IsExclusive: false }
+            ? CmdletCall.Expression.SwitchOff
+            : Target.IsExclusive)
         .With("TargetTimeline", Timeline)
         .With("BackupSet", Set)
         .With(nameof(Repository), Repository)
@@ -209,8 +241,10 @@ public sealed record PointInTimeRequest(
         .With(nameof(Fenced), Fenced)
         .With(nameof(StopFirst), StopFirst)
         .With(nameof(InPlace), InPlace)
-        .With(nameof(HoldAlerts), HoldAlerts)
-        .With(nameof(SuspendRetention), SuspendRetention)
+        .With(this)
+        .With(nameof(TrustedPassword), TrustedPassword)
+        .With("RollBackDatabase", RolledBackDatabases)
+        .With(nameof(SkipHistory), SkipHistory)
         .With(nameof(LeaveZabbixStopped), LeaveZabbixStopped)
         .With(nameof(KeepHistory), KeepHistory)
         .With("ExcludeItem", ExcludedItems)

@@ -32,7 +32,7 @@ internal static class PointInTimeResult
             Timeline = int.Parse(facts[PointInTimeFacts.Timeline], CultureInfo.InvariantCulture),
             Checks = checks.ToDictionary(
                 fact => fact.Key[PointInTimeFacts.Check.Length..], fact => fact.Value, StringComparer.Ordinal),
-            Findings = [.. Findings.In(run)],
+            Findings = run.Findings,
             Backup = facts.GetValueOrDefault(PointInTimeFacts.Backup),
             KeptData = plan.Steps.OfType<MoveDataAside>().FirstOrDefault(move => !move.HasNoData)?.Aside,
             History = facts.TryGetValue(PointInTimeFacts.History, out var history)

@@ -37,8 +37,11 @@ internal sealed record RecoveryFacts(
     /// <summary>What shows a standby of a single server. The topology does not know it.</summary>
     public IReadOnlyList<string> ForeignStandbys { get; init; } = [];
 
-    /// <summary>The words of <see cref="PointInTime.OtherDatabases"/>.</summary>
-    public string OtherDatabases { get; init; } = "";
+    /// <summary>The databases beside Zabbix's.</summary>
+    public OtherDatabases OtherDatabases { get; init; } = OtherDatabases.None;
+
+    /// <summary>Why the module does not write to the tables of the Zabbix in use; null if it does.</summary>
+    public string? UnknownSchema { get; init; }
 
     /// <summary>The primary's archiver; null without a primary.</summary>
     public PgArchiver? Archiver { get; init; }

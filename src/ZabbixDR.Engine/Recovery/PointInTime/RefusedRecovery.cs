@@ -28,6 +28,9 @@ internal sealed record RefusedRecovery(PointInTimeRequest Request, string Decisi
             { Id: nameof(VerifyNoStandby.StandbyAttached) } => new(
                 request with { AcceptStandbyRebuild = true },
                 $"Consider a promotion instead: {refusal.CameBack}. It may have later commits than the archive."),
+            { Cause: OtherDatabases others } => new(
+                request with { RolledBackDatabases = others.Names },
+                $"The recovery takes the whole instance back: {refusal.CameBack}."),
             { Cause: OtherPath path } => new(Along(path, request), path.Decision, path.Loses),
             _ => null,
         };

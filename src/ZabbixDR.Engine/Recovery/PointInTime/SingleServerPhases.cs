@@ -84,11 +84,11 @@ internal sealed class SingleServerPhases(DeploymentSession deployment, PointInTi
             : step),
     ];
 
-    protected override IEnumerable<DrPlanStep?> Stop(DrPlanStep? readIds) =>
+    protected override IEnumerable<DrPlanStep?> Stop(IEnumerable<DrPlanStep?> readLast) =>
     [
         Request.AcceptStandbyRebuild ? null : VerifyNoStandby.Plan(Target),
         .. PlanSteps.InParallel(FenceZabbix()),
-        readIds,
+        .. readLast,
         Primary is null ? null : NotePosition(),
         FenceServer() with { TimeLimit = s_stopLimit },
         StopLeftover(Target, "systemd does not stop a server that was started with pg_ctl."),

@@ -107,7 +107,7 @@ internal sealed class RunHistory
     [
         .. HasSucceeded || PastReturn is not null ? Plan.ToDo : [],
         .. NameList.ByText(Plan.Steps.OfType<RunStep>().Where(IsDone).Where(HasBegun).SelectMany(step => step.ToDo())),
-        .. Plan.Steps.Select(step => Last(step)?.Facts?.GetValueOrDefault(StepState.ToDoFact)).OfType<string>(),
+        .. FactOfEachStep(StepState.ToDoFact).SelectMany(tasks => tasks.Split('\n')),
         .. HasSucceeded && Plan.Request is RecoveryRequest request ? request.ToDo(Plan) : [],
         .. HasSucceeded ? AcceptedFaults.ToDo(this) : [],
         .. DueBackup is null ? [] : new[] { "A full backup is still due. Get-DrScenario names the next command." },
@@ -261,9 +261,17 @@ internal sealed class RunHistory
         Operator = _lines.Count == 0 ? Plan.CreatedBy : _lines[^1].Operator,
         Steps = [.. Plan.Steps.Select(Result)],
         ToDo = UndoneBy is null ? ToDo : [],
+        Findings =
+        [
+            .. FactOfEachStep(StepState.FindingsFact)
+                .SelectMany(json => JsonSerializer.Deserialize<PgRecoveryFinding[]>(SafeText.OfJson(json))!),
+        ],
         OtherFiles = Plan.OtherFiles ?? [],
         FoundAt = FoundAt,
     };
+
+    private IEnumerable<string> FactOfEachStep(string name) =>
+        Plan.Steps.Select(step => Last(step)?.Facts?.GetValueOrDefault(name)).OfType<string>();
 
     /// <summary>The current result of a step.</summary>
     public DrStepResult Result(DrPlanStep step)

@@ -39,6 +39,9 @@ public abstract record RecoveryRequest : DrPlanRequest
     /// <summary>The result of a run that has succeeded. Default: the run itself.</summary>
     internal virtual DrRun ResultOf(DrPlan plan, DrRun run) => run;
 
+    /// <summary>Whether the data that the run keeps has history and trends that the user has not given up.</summary>
+    internal virtual bool LeavesLaterValues(DrPlan plan) => false;
+
     /// <summary>Whether the rest of a run can do its job if the steps of its dropped nodes are skipped.</summary>
     internal virtual bool CanDropNodes(RunHistory history) => false;
 

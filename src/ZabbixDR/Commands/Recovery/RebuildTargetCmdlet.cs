@@ -48,6 +48,29 @@ public abstract class RebuildTargetCmdlet : RunCmdlet
     [Parameter(ValueFromPipeline = true), Deserialized(typeof(PgBackRestBackup)), ValidateNotNull]
     public PgBackRestBackup? InputObject { get; set; }
 
+    /// <summary>Sends none of the escalations, unsent alerts and remote commands in the recovered data.</summary>
+    [Parameter]
+    public SwitchParameter HoldAlerts { get; set; }
+
+    /// <summary>Turns off all retention. Default: only what would delete recovered data.</summary>
+    [Parameter]
+    public SwitchParameter SuspendRetention { get; set; }
+
+    /// <summary>
+    /// Lets Zabbix carry out all escalations, alerts and remote commands that were pending at the target, even if it
+    /// has carried them out since.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter ResendAlerts { get; set; }
+
+    /// <summary>Lets all sessions, tokens, users and passwords of the target work again, even revoked ones.</summary>
+    [Parameter]
+    public SwitchParameter RestoreLogins { get; set; }
+
+    /// <summary>Leaves the housekeeper and the retention jobs on, even if they delete recovered data.</summary>
+    [Parameter]
+    public SwitchParameter AllowRetention { get; set; }
+
     /// <inheritdoc/>
     protected override bool TakesOneInput => true;
 
@@ -62,6 +85,11 @@ public abstract class RebuildTargetCmdlet : RunCmdlet
             Immediate = Immediate || InputObject is not null,
             Set = BackupSet ?? InputObject?.Label,
             Repository = Repository ?? InputObject?.Repository,
+            HoldAlerts = HoldAlerts,
+            SuspendRetention = SuspendRetention,
+            ResendAlerts = ResendAlerts,
+            RestoreLogins = RestoreLogins,
+            AllowRetention = AllowRetention,
         };
     }
 

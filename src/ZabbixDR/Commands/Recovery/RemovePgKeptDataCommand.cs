@@ -11,7 +11,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <remarks>
 /// It removes only what Get-PgKeptData lists. It refuses a directory that a process is using (KeptDataInUse), and one
 /// that Undo-DrRun still needs, because its run has not ended and can still be undone (KeptDataNeeded). While a run
-/// holds the deployment's lock, it removes nothing (RunHoldsNode).
+/// holds the deployment's lock, it removes nothing (RunHoldsNode). Data whose history and trends were neither carried
+/// over nor given up needs -AcceptLoss (KeptDataHasHistory).
 /// </remarks>
 /// <example>
 /// <code>Get-PgKeptData | Remove-PgKeptData</code>
@@ -36,6 +37,10 @@ public sealed class RemovePgKeptDataCommand : DeploymentCmdlet
     [Deserialized(typeof(PgKeptData))]
     public PgKeptData[] InputObject { get; set; } = [];
 
+    /// <summary>Removes data even if it has the only copy of the history and trends since the target.</summary>
+    [Parameter]
+    public SwitchParameter AcceptLoss { get; set; }
+
     /// <inheritdoc/>
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
@@ -58,6 +63,7 @@ public sealed class RemovePgKeptDataCommand : DeploymentCmdlet
     {
         var data = kept.FirstOrDefault(one => one.Node == asked.Node && one.Path == asked.Path)
             ?? throw KeptPgData.KeptDataUnknown(asked.Node, asked.Path);
+        KeptPgData.RequireRemovable(data, AcceptLoss);
         var size = data.Size is { } bytes ? $" ({ByteSize.ToText(bytes)})" : "";
         if (AskToChange($"{data.Node}:{data.Path}{size}", "Remove kept data directory") is { } permit)
         {

@@ -20,8 +20,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// deployment still works (DeploymentNotLost), if packages are missing (HostsNotPrepared), or if the WAL archive has
 /// several timelines that could be the right one (RecoveryPathAmbiguous).</para>
 /// <para>The recovered data must pass the same acceptance test as in Restore-PgPointInTime, or no service starts on
-/// it. If the new hosts have a newer major version of Zabbix, the command warns, and takes its full backup before
-/// Zabbix starts and upgrades the schema. With keep: true, that backup is kept.</para>
+/// it. If the new hosts have a newer major version of Zabbix, the command refuses (ZabbixWouldUpgrade) unless you give
+/// -UpgradeSchema or -LeaveZabbixStopped.</para>
+/// <para>Data from the past is prepared as in Restore-PgPointInTime. No pending remote command runs, all sessions end,
+/// and retention that would delete recovered data is suspended. The result lists the logins to review.</para>
 /// <para>Each run has a journal, and holds the deployment's lock. If one is interrupted or fails, resume it with
 /// Resume-DrRun. If it was the first one, run this command again afterwards. Until the second run starts them, the
 /// services stay off, also after a reboot.</para>
@@ -120,6 +122,10 @@ public sealed class RestoreDrClusterCommand : RebuildTargetCmdlet
     [Parameter]
     public SwitchParameter LeaveZabbixStopped { get; set; }
 
+    /// <summary>Lets a newer major version of Zabbix upgrade the schema, after a full backup.</summary>
+    [Parameter]
+    public SwitchParameter UpgradeSchema { get; set; }
+
     /// <inheritdoc/>
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
@@ -130,6 +136,7 @@ public sealed class RestoreDrClusterCommand : RebuildTargetCmdlet
             AdmitNewAddress = AdmitNewAddress,
             AcceptDamage = AcceptDamage,
             LeaveZabbixStopped = LeaveZabbixStopped,
+            UpgradeSchema = UpgradeSchema,
         };
         ClusterRestorePlan.Check(Deployment, request);
         await EarlierDatabase.RequireVersionAsync(Deployment, request, cancellation);

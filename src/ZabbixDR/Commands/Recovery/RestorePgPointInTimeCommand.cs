@@ -43,7 +43,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// Details choice shows a command to inspect the data. If you answer No, the copy is removed. If a recovered table,
 /// host or template is deleted again before the run ends, for example by a retention job, the command returns its
 /// result and the error RecoveredDataMissing.</para>
-/// <para>With -Confirm:$false, you are not asked, and get the same information as warnings. The result always has it,
+/// <para>By default, the recovery takes back only the mistake. It keeps the history and trends, repeats no action that
+/// has run, revives no revoked login, and suspends retention that would delete recovered data. It refuses to roll
+/// another database back unless you name it (OtherDatabasesAffected).</para>
+/// <para>With -Confirm:$false, you are not asked, and get the losses and risks as warnings. The result has everything,
 /// as Findings. If the recovered schema belongs to a different Zabbix version than the installed servers, such a run
 /// rolls itself back (ZabbixSchemaDiffers), unless you specify -LeaveZabbixStopped.</para>
 /// <para>With -StopFirst or -InPlace, with -Latest on the current timeline, or if no server accepts writes, the service
@@ -75,8 +78,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Restores it to just before a transaction.</para>
 /// </example>
 /// <example>
-/// <code>Restore-PgPointInTime -TargetXid 48112 -Exclusive -KeepHistory</code>
-/// <para>Undoes the transaction and all that followed, but keeps the values that Zabbix has collected since.</para>
+/// <code>Restore-PgPointInTime -TargetXid 48112 -Exclusive -SkipHistory</code>
+/// <para>Also gives up the values that Zabbix has collected since that transaction.</para>
 /// </example>
 /// <example>
 /// <code>Get-PgBackRestBackup -Type Full -Latest | Restore-PgPointInTime</code>
@@ -130,28 +133,21 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     /// Node to recover on. Default: the server that accepts writes, or the only one that is not fenced. This server is
     /// the primary afterwards.
     /// </summary>
-    [Parameter]
-    [ArgumentCompleter(typeof(NodeCompleter))]
-    [ValidateNotNullOrEmpty]
-    [Alias("N")]
+    [Parameter, ArgumentCompleter(typeof(NodeCompleter)), ValidateNotNullOrEmpty, Alias("N")]
     public string? Node { get; set; }
 
     /// <summary>
     /// Sites or nodes that do not answer. You have made sure that they stay powered off or disconnected. The recovery
     /// leaves them out.
     /// </summary>
-    [Parameter]
-    [TargetName(TargetKind.Site)]
-    [ArgumentCompleter(typeof(SiteCompleter))]
-    [ValidateNotNullOrEmpty]
+    [Parameter, TargetName(TargetKind.Site), ArgumentCompleter(typeof(SiteCompleter)), ValidateNotNullOrEmpty]
     public string[] Fenced { get; set; } = [];
 
     /// <summary>
     /// Stops Zabbix and PostgreSQL before the restore, so that no more writes are made that the recovery undoes. The
     /// outage is then as long as the whole recovery.
     /// </summary>
-    [Parameter]
-    [Alias("St", "Sto", "Stop", "S")]
+    [Parameter, Alias("St", "Sto", "Stop", "S")]
     public SwitchParameter StopFirst { get; set; }
 
     /// <summary>
@@ -168,8 +164,7 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     /// data directory that cannot be renamed. Stops the service first. The old data is then only on a cluster's
     /// standbys; a single server loses it.
     /// </summary>
-    [Parameter]
-    [Alias("In", "InP")]
+    [Parameter, Alias("In", "InP")]
     public SwitchParameter InPlace { get; set; }
 
     /// <summary>
@@ -181,10 +176,40 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
 
     /// <summary>
     /// Turns off what could delete the recovered data: the retention of pg_partman and TimescaleDB, the jobs of
-    /// pg_cron, and Zabbix's housekeeper. Warnings say how to turn each on again.
+    /// pg_cron, and Zabbix's housekeeper. Default: only what would delete some of it. ToDo says how to resume each.
     /// </summary>
     [Parameter]
     public SwitchParameter SuspendRetention { get; set; }
+
+    /// <summary>
+    /// Lets Zabbix carry out all escalations, alerts and remote commands that were pending at the target, even if it
+    /// has carried them out since.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter ResendAlerts { get; set; }
+
+    /// <summary>Lets all sessions, tokens, users and passwords of the target work again, even revoked ones.</summary>
+    [Parameter]
+    public SwitchParameter RestoreLogins { get; set; }
+
+    /// <summary>Leaves the housekeeper and the retention jobs on, even if they delete recovered data.</summary>
+    [Parameter]
+    public SwitchParameter AllowRetention { get; set; }
+
+    /// <summary>
+    /// Password with which the last super admin logs in if otherwise none could: the Current one, or the Recovered one
+    /// of the target. Default: you are asked, and a run with -Confirm:$false stops before the cutover.
+    /// </summary>
+    [Parameter]
+    public TrustedPassword? TrustedPassword { get; set; }
+
+    /// <summary>Names of the other databases in the instance. You accept that they lose their later commits.</summary>
+    [Parameter, ValidateNotNullOrEmpty]
+    public string[]? RollBackDatabase { get; set; }
+
+    /// <summary>Gives up the history and trends since the target, for example because they are wrong.</summary>
+    [Parameter]
+    public SwitchParameter SkipHistory { get; set; }
 
     /// <summary>
     /// Does not start the Zabbix servers afterwards. Use it for data of another Zabbix version: install that version,
@@ -194,25 +219,21 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     public SwitchParameter LeaveZabbixStopped { get; set; }
 
     /// <summary>
-    /// Copies Zabbix's history and trends from the old data into the recovered database, as Restore-ZabbixHistory does.
-    /// This is the last step, and Zabbix runs meanwhile. Its active server is restarted once more. Cannot be used with
-    /// -InPlace.
+    /// Refuses the recovery if it cannot copy the history and trends from the old data, as with -InPlace. Without this
+    /// switch, they are copied wherever that is possible.
     /// </summary>
     [Parameter]
     public SwitchParameter KeepHistory { get; set; }
 
-    /// <summary>Items that -KeepHistory leaves out, as /HOST/KEY. An asterisk matches any text.</summary>
-    [Parameter]
-    [ValidateNotNullOrEmpty]
-    [Form(TextForm.ZabbixItem)]
+    /// <summary>Items whose history is not copied, as /HOST/KEY. An asterisk matches any text.</summary>
+    [Parameter, ValidateNotNullOrEmpty, Form(TextForm.ZabbixItem)]
     public string[] ExcludeItem { get; set; } = [];
 
     /// <summary>
     /// Recovers a single server even though it has a standby, which you then rebuild by hand. If commits wait for that
     /// standby, the recovery turns this off. A cluster does not need this switch: its replicas are rebuilt.
     /// </summary>
-    [Parameter]
-    [Alias("A", "Ac", "Acc", "Acce", "Accep", "Accept")]
+    [Parameter, Alias("A", "Ac", "Acc", "Acce", "Accep", "Accept")]
     public SwitchParameter AcceptStandbyRebuild { get; set; }
 
     /// <summary>
@@ -228,6 +249,11 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     /// <inheritdoc/>
     protected override async Task ProcessTargetAsync(CancellationToken cancellation)
     {
+        if (ParameterSetName == "Xid" && !MyInvocation.BoundParameters.ContainsKey(nameof(Exclusive)))
+        {
+            throw ExclusiveMissing(TargetXid);
+        }
+
         var (target, set, repository, timeline) = GivenPoint();
         var request = new PointInTimeRequest(target, set, repository, timeline, Node)
         {
@@ -237,6 +263,12 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
             InPlace = InPlace,
             HoldAlerts = HoldAlerts,
             SuspendRetention = SuspendRetention,
+            ResendAlerts = ResendAlerts,
+            RestoreLogins = RestoreLogins,
+            AllowRetention = AllowRetention,
+            TrustedPassword = TrustedPassword,
+            RolledBackDatabases = RollBackDatabase,
+            SkipHistory = SkipHistory,
             LeaveZabbixStopped = LeaveZabbixStopped,
             KeepHistory = KeepHistory,
             ExcludedItems = ExcludeItem,

@@ -12,8 +12,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <remarks>
 /// <para>A point-in-time recovery also undoes the values that Zabbix stored after the target. They are still in the
 /// kept data, DATADIRECTORY.before-RUN. This command opens that directory read-only, and adds the values that are
-/// missing. Restore-PgPointInTime -KeepHistory does the same as its last step. Events, problems and alerts are not
-/// copied.</para>
+/// missing. Restore-PgPointInTime does the same as its last step. Events, problems and alerts are not copied.</para>
 /// <para>Items are paired by host, key and type of information, never by their id. Unpaired in the result lists the
 /// items whose values were not copied. If you create or rename such an item, run the command again.</para>
 /// <para>Zabbix and PostgreSQL keep running. You can interrupt the command and repeat it: no value is written twice.

@@ -1,6 +1,7 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
+using ZabbixDR.Engine.Runs;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
 
@@ -81,6 +82,10 @@ public sealed class ResumeDrRunCommand : RunCmdlet
     [Parameter]
     public SwitchParameter AcceptDamage { get; set; }
 
+    /// <summary>Starts Zabbix even if it is of a newer major version by now, and upgrades the schema.</summary>
+    [Parameter]
+    public SwitchParameter UpgradeSchema { get; set; }
+
     /// <summary>
     /// Ends a point-in-time recovery or a rebuild of the deployment without its final backup. All other steps run, and
     /// the lock is released. The result and the readiness check backup.due then say that a full backup is still due.
@@ -95,8 +100,7 @@ public sealed class ResumeDrRunCommand : RunCmdlet
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
         var off = await FencedNames.RequireOffAsync(Deployment, Fenced, cancellation);
-        await ResumeRunAsync(
-            new(Id) { Fenced = off, AcceptsLoss = AcceptLoss, AcceptsDamage = AcceptDamage, SkipsBackup = SkipBackup },
-            cancellation);
+        var run = new ResumeRequest(Id) { Fenced = off, SkipsBackup = SkipBackup, AcceptsUpgrade = UpgradeSchema };
+        await ResumeRunAsync(run with { AcceptsLoss = AcceptLoss, AcceptsDamage = AcceptDamage }, cancellation);
     }
 }

@@ -139,13 +139,13 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     }
 
     /// <summary>The error for a transaction from the pipeline without <c>-Exclusive</c>.</summary>
-    /// <error>A piped transaction needs -Exclusive, or the recovery would keep its changes.</error>
+    /// <error>A transaction as the target needs -Exclusive, or the recovery would keep its changes.</error>
     private protected static DrException ExclusiveMissing(uint transaction) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
         $"Reading the recovery target, transaction {transaction}",
         "a recovery to this transaction would keep its changes",
-        $"Add -Exclusive to recover to just before it. To keep them, use -TargetXid {transaction}.");
+        $"Add -Exclusive to recover to just before it. To keep them, use -TargetXid {transaction} -Exclusive:$false.");
 
     /// <summary>Does the work for one target.</summary>
     protected abstract Task ProcessTargetAsync(CancellationToken cancellation);

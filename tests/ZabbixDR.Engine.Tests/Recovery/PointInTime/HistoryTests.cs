@@ -14,21 +14,11 @@ public sealed class HistoryTests
     public void Options_that_contradict_each_other_are_refused()
     {
         Assert.Equal("KeepHistoryInPlace", Refusal(s_request with { KeepHistory = true, InPlace = true }));
-        Assert.Equal("ExcludeItemAlone", Refusal(s_request with { ExcludedItems = ["/a/b"] }));
+        Assert.Equal("ExcludeItemAlone", Refusal(s_request with { SkipHistory = true, ExcludedItems = ["/a/b"] }));
+        Assert.Equal("SwitchesContradict", Refusal(s_request with { KeepHistory = true, SkipHistory = true }));
 
         static string Refusal(PointInTimeRequest request) =>
             Assert.Throws<DrException>(() => HistoryErrors.RequireFitting(request)).Id;
-    }
-
-    [Fact]
-    public void Only_a_recovery_that_could_keep_the_history_and_does_not_offers_it()
-    {
-        Assert.True(Offers(s_request));
-        Assert.False(Offers(s_request with { KeepHistory = true }));
-        Assert.False(Offers(s_request with { InPlace = true }));
-
-        static bool Offers(PointInTimeRequest request) =>
-            PointInTimeOutline.Keeps(request).Contains("-KeepHistory", StringComparison.Ordinal);
     }
 
     [Fact]

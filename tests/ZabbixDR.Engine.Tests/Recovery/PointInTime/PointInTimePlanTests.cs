@@ -21,16 +21,16 @@ public sealed class PointInTimePlanTests
     private const string Prepare = "ArchiveCurrentWal VerifyTargetReachable SavePatroniConfiguration";
     private const string Recover = "RestoreBackupSet RecoverToTarget CheckRecoveredData";
     private const string Finish =
-        "EndRecovery CheckRecoveredData CarryPasswordsOver PrepareRecoveredData AdvanceIds StopStandaloneServer";
+        "EndRecovery CheckRecoveredData CarryPasswordsOver AdvanceIds PrepareRecoveredData StopStandaloneServer";
     private const string StopServers = "VerifyPrimaryUnchanged FenceUnit StopLeftoverServer";
     private const string StopFirst =
         $"{Prepare} SavePasswords VerifyNoOtherLeader FenceUnit SaveDataInUse {StopServers} {Recover} "
         + $"ExamineRecoveredData {Finish}";
     private const string Start =
         "PutConfigurationBack VerifyServersStopped VerifyNoOtherLeader UnfenceUnit WaitForPrimary "
-        + "VerifyPatroniConfiguration "
+        + "VerifyPatroniConfiguration CompareZabbixSchema "
         + "UnfenceUnit WaitForZabbix RecordHistory TakeFullBackup WaitForReplica VerifyRecoveredData "
-        + "CommitTestMessage EndUnits";
+        + "CommitTestMessage KeepHistory EndUnits";
 
     private static readonly PointInTimeRequest s_request =
         new(RecoveryTarget.To(Now, exclusive: false), null, null, null, null);
@@ -38,7 +38,7 @@ public sealed class PointInTimePlanTests
     [Fact]
     public void Side_by_side_stops_nothing_before_the_copy_is_confirmed() => Assert.Equal(
         $"{Prepare} {Recover} ConfirmExchange VerifyPrimaryUnchanged SavePasswords {Finish} "
-            + $"WriteCheckpoint VerifyNoOtherLeader FenceUnit AdvanceIds {StopServers} "
+            + $"WriteCheckpoint VerifyNoOtherLeader FenceUnit VerifyPreparation AdvanceIds {StopServers} "
             + $"MoveDataAside PutCopyInPlace {Start}",
         Draft(Healthy).Outline());
 
@@ -52,7 +52,7 @@ public sealed class PointInTimePlanTests
     {
         var draft = Draft(Healthy, s_request with { InPlace = true });
 
-        Assert.Equal($"{StopFirst} {Start}", draft.Outline());
+        Assert.Equal($"{StopFirst} {Start.Replace(" KeepHistory", "", StringComparison.Ordinal)}", draft.Outline());
         Assert.True(draft.Steps.Single(step => step.Id == $"restore-{A}").Destructive);
     }
 
@@ -156,10 +156,47 @@ public sealed class PointInTimePlanTests
     [Fact]
     public void Both_questions_name_the_other_databases()
     {
-        var draft = Draft(Healthy, change: facts => facts with { OtherDatabases = "; also in grafana" });
+        var consent = s_request with { RolledBackDatabases = ["grafana"] };
 
-        Assert.Equal("nothing; also in grafana", draft.Loses);
-        Assert.Equal("; also in grafana", draft.Steps.OfType<ConfirmExchange>().Single().OtherDatabases);
+        var draft = Draft(Healthy, consent, facts => facts with { OtherDatabases = new(["grafana"]) });
+
+        Assert.EndsWith("instance: grafana", draft.Loses);
+        Assert.EndsWith("instance: grafana", draft.Steps.OfType<ConfirmExchange>().Single().OtherDatabases);
+        Assert.Contains(draft.ToDo, task => task.Contains("grafana", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(false, null, "OtherDatabasesAffected")]
+    [InlineData(false, "grafana", "OtherDatabasesAffected")]
+    [InlineData(false, "grafana tickets", null)]
+    [InlineData(true, null, null)]
+    public void Another_database_goes_back_only_if_it_is_named(bool isLatest, string? named, string? refusal)
+    {
+        var request = s_request with
+        {
+            Target = isLatest ? RecoveryTarget.Latest : s_request.Target,
+            RolledBackDatabases = named?.Split(' '),
+        };
+
+        var failure = (DrException?)Record.Exception(
+            () => Draft(Healthy, request, facts => facts with { OtherDatabases = new(["grafana", "tickets"]) }));
+
+        Assert.Equal(refusal, failure?.Id);
+        var advised = failure is null ? null : RefusedRecovery.FindWay(request, failure)!.Request.Command();
+        Assert.Contains(failure is null ? "" : "-RollBackDatabase grafana,tickets", $"{advised}");
+    }
+
+    [Fact]
+    public void The_history_is_kept_unless_it_is_given_up_or_nothing_is_undone_or_the_schema_is_unknown()
+    {
+        Assert.True(Draft(Healthy).Steps.OfType<KeepHistory>().Single().IsDefault);
+        Assert.All(
+            [
+                Draft(Healthy, s_request with { SkipHistory = true }),
+                Draft(Healthy, s_request with { Target = RecoveryTarget.Latest }),
+                Draft(Healthy, change: facts => facts with { UnknownSchema = "the schema is 9.0" }),
+            ],
+            draft => Assert.Empty(draft.Steps.OfType<KeepHistory>()));
     }
 
     [Fact]

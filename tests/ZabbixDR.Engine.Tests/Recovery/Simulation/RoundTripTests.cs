@@ -19,7 +19,7 @@ public sealed class RoundTripTests
         Assert.Multiple(
             () => Assert.All(reads, read => Assert.True(ShellJob.Suits(read), $"{read}")),
             () => Assert.InRange(reads.Count, 1, 180),
-            () => Assert.InRange(changes.Count, 1, 107),
+            () => Assert.InRange(changes.Count, 1, 113),
             () => Assert.InRange(changes.Count(change => change.Input is not null), 1, 10));
     }
 }

@@ -15,6 +15,7 @@ using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
+using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Ids;
 using ZabbixDR.Engine.Recovery.Steps.Passwords;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
@@ -172,7 +173,7 @@ internal static class SimulatedPlans
         var off = session.Nodes.All.Where(node => world.Node(node.Name).IsOff).ToList();
         var servers = session.Nodes.With(NodeRole.Postgres).Except(off).Select(node => Server(node, run)).ToArray();
         var found = new PointInTimeRecovery(
-            request,
+            request with { SkipHistory = !request.KeepHistory },
             new RecoveryPath(Set, 1, "", NeedsMoreWal: false),
             servers,
             request.Node is null ? servers[0] : null,
@@ -186,7 +187,7 @@ internal static class SimulatedPlans
                 or SavePasswords
                 or CarryPasswordsOver
                 or ConfirmExchange
-                or SaveDataInUse or ExamineRecoveredData or SetServicePasswords))
+                or SaveDataInUse or ExamineRecoveredData or SetServicePasswords or CompareZabbixSchema))
             .ToList();
         return Plan(session, run, request, "Recover PostgreSQL", world.Broken switch
         {
@@ -198,6 +199,7 @@ internal static class SimulatedPlans
                         or EndRecovery
                         or PrepareRecoveredData
                         or AdvanceIds
+                        or VerifyPreparation
                         or VerifyServersStopped
                         or StopStandaloneServer)),
             ],

@@ -43,7 +43,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
         // A script gets the facts of the question, and all of them could be read in spite of the planted functions.
         Assert.Equal([$"public.{Table}"], result.Findings.Single(finding => finding.Id == "tables.back").Names);
         Assert.DoesNotContain(result.Findings, finding => finding.Id is "unread" or "ids" or "schema");
-        Assert.All(result.Findings, finding => Assert.Contains(finding.Text, run.Warnings));
+        Assert.DoesNotContain(run.Warnings, text => text.Contains("comes back") || text.Contains("housekeeper"));
 
         // The last row that was committed by then is there, and the next one is not: PostgreSQL's own words
         // tell the times of both.
@@ -206,7 +206,9 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
 
         // That a transaction never was is known once the primary has archived all. The run has begun by then,
         // and gives the lock back.
-        var mistyped = Fixture.Session.Run("Restore-PgPointInTime -TargetXid 4000000000 -Confirm:$false").SingleError;
+        const string Typed = "Restore-PgPointInTime -TargetXid 4000000000 -Confirm:$false";
+        Assert.StartsWith("ExclusiveMissing,", Fixture.Session.Run(Typed).SingleError.FullyQualifiedErrorId);
+        var mistyped = Fixture.Session.Run($"{Typed} -Exclusive:$false").SingleError;
         Assert.Equal("NothingBegun", mistyped.FullyQualifiedErrorId.Split(',')[0]);
         Assert.Contains(
             "Nothing that is in use was changed.",

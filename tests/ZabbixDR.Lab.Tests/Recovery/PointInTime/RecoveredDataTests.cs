@@ -64,10 +64,9 @@ public sealed partial class RecoveredDataTests(LabFixture fixture, ITestOutputHe
             [
                 $"newest value {newest}Z", "hosts that come back (1): examined-host",
                 "hosts that are lost (1): examined-late",
-                "templates that come back (1): examined-base", "tokens that work again (1): examined-token",
+                "templates that come back (1): examined-base", "tokens that stay disabled: examined-token",
                 "examined (2 partitions)", "until you add one: examined",
-                "(-HoldAlerts): 1 escalation, 1 remote command",
-                "will be held back: 1 escalation", "will be suspended: Zabbix's housekeeper keeps history",
+                "will be held back: 1 escalation", "housekeeper is suspended for history",
                 "back: tables 2, hosts 1, templates 1",
             ];
             Assert.All(expected, text => Assert.Contains(text, said, StringComparison.Ordinal));
@@ -122,7 +121,7 @@ public sealed partial class RecoveredDataTests(LabFixture fixture, ITestOutputHe
 
         var back = Assert.Single(run.As<PgPointInTimeRestore>()).Findings.Single(one => one.Id == "tables.back");
         Assert.Equal([$"public.{Table}"], back.Names);
-        Assert.Contains(back.Text, run.Warnings);
+        Assert.DoesNotContain(back.Text, run.Warnings);
         await RequireLaterIdsAsync(given);
     }
 

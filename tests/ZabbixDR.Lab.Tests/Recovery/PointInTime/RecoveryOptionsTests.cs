@@ -44,7 +44,8 @@ public sealed class RecoveryOptionsTests(LabFixture fixture) : HistoryGround(fix
             var standby = Standby;
 
             var run = Run(
-                $"Restore-PgPointInTime -TargetXid {transaction} -Node {standby} -HoldAlerts -LeaveZabbixStopped");
+                $"Restore-PgPointInTime -TargetXid {transaction} -Exclusive:$false -Node {standby} -HoldAlerts "
+                    + "-LeaveZabbixStopped");
 
             var result = Assert.Single(run.Require().As<PgPointInTimeRestore>());
             await RedirectsAndTrapsContinueAsync(result);

@@ -48,12 +48,15 @@ internal static class Trapper
         wait_for_sync_after "$title"
         """;
 
+    /// <summary>The first host with a Zabbix server, on any layout.</summary>
+    public static string SenderOf(TwoSiteLab lab) => lab.Plan.WithRole(LabPlan.ZabbixRole).First().Name;
+
     /// <summary>Sends a value to the active server, once that knows the item.</summary>
     public static async Task SendAsync(TwoSiteLab lab, string host, string key, string value)
     {
         await ReloadServersAsync(lab);
         var servers = lab.Plan.WithRole(LabPlan.ZabbixRole).Select(server => server.Address);
-        await lab.ExecCheckedAsync(Sender, ["python3", "-c", Script, host, key, value, .. servers]);
+        await lab.ExecCheckedAsync(SenderOf(lab), ["python3", "-c", Script, host, key, value, .. servers]);
     }
 
     /// <summary>Has the active server read its configuration now, and waits until it has.</summary>

@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Recovery.Steps.Examination;
+
 namespace ZabbixDR.Engine.Recovery.PointInTime.History;
 
 /// <summary>The errors of carrying history over a recovery.</summary>
@@ -7,7 +9,7 @@ public static class HistoryErrors
 
     /// <summary>The error for a recovery that has succeeded, but could not carry the history.</summary>
     /// <param name="recovery">The recovery.</param>
-    /// <error>The recovery succeeded, but -KeepHistory failed. The old data is kept.</error>
+    /// <error>The recovery succeeded, but the history was not carried over. The old data is kept.</error>
     public static DrException HistoryNotCarried(PgPointInTimeRestore recovery) => DrException.Of(
         DrErrorKind.Remote,
         recovery.Node,
@@ -25,7 +27,10 @@ public static class HistoryErrors
         {
             case { KeepHistory: true, InPlace: true }:
                 throw KeepHistoryInPlace();
-            case { KeepHistory: false, ExcludedItems.Count: > 0 }:
+            case { KeepHistory: true, SkipHistory: true }:
+                throw PreparationOptions.SwitchesContradict(
+                    nameof(request.KeepHistory), nameof(request.SkipHistory));
+            case ({ SkipHistory: true } or { InPlace: true }) and { ExcludedItems.Count: > 0 }:
                 throw ExcludeItemAlone();
         }
     }
@@ -38,13 +43,13 @@ public static class HistoryErrors
         "-KeepHistory reads the old data, which -InPlace overwrites",
         "Use only one of them.");
 
-    /// <error>-ExcludeItem has no meaning without -KeepHistory.</error>
+    /// <error>-ExcludeItem has no meaning if no history is carried over.</error>
     private static DrException ExcludeItemAlone() => DrException.Refusal(
         DrErrorKind.InvalidInput,
         null,
         "Planning the recovery",
-        "-ExcludeItem excludes items from -KeepHistory, which was not specified",
-        "Add -KeepHistory, or omit -ExcludeItem.");
+        "-ExcludeItem excludes items from the history that is carried over, and none is",
+        "Omit -ExcludeItem, or -SkipHistory and -InPlace.");
 
     /// <error>No directory was named, and none has the data from before a recovery.</error>
     internal static DrException KeptHistoryMissing() => DrException.Of(

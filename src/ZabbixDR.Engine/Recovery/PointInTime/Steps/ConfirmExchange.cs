@@ -26,7 +26,9 @@ internal sealed record ConfirmExchange : ExaminingStep
     /// <summary>Whether a later step can hold alerts and retention back. Plans of earlier versions have none.</summary>
     public bool HasOptions { get; init; }
 
-    /// <summary>The words of <see cref="PointInTime.OtherDatabases"/>. Plans of earlier versions have none.</summary>
+    /// <summary>
+    /// The words of <see cref="PointInTime.OtherDatabases.Describe"/>. Plans of earlier versions have none.
+    /// </summary>
     public string? OtherDatabases { get; init; }
 
     /// <param name="server">The server to recover.</param>
@@ -69,6 +71,7 @@ internal sealed record ConfirmExchange : ExaminingStep
             var primary = new QueriedServer(RunNodes.Change(Primary), Server.Settings);
             var data = await ExamineAsync(DataSurvey.ReadAsync(primary, cancellation)!, cancellation)
                 .ConfigureAwait(false);
+            data = await data.WithOverdueAsync(Recovered, primary, chosen, cancellation).ConfigureAwait(false);
             var last = await recovery.ReadLastCommitAsync(cancellation).ConfigureAwait(false);
             var undone = UndoneChanges.ReadAsync(
                 RunNodes.Observe(Primary),
@@ -129,6 +132,8 @@ internal sealed record ConfirmExchange : ExaminingStep
             finding => finding.Id.EndsWith(".back", StringComparison.Ordinal) || finding.Id == "tables.rows");
         var nothing = isBack ? [] : new[] { "found no table, host or template that comes back" };
         var after = last is { } commit ? $"{commit.UtcDateTime:u}" : "the target";
+        var risks = data.Risks(chosen).Concat(data.Decide(chosen).Findings);
+        var keepsHistory = chosen.KeepHistory && (Request.KeepHistory || data.Note(chosen).WhyNoHistory is null);
         UserOption?[] options = [chosen.HoldAlerts ? null : s_hold, chosen.SuspendRetention ? null : s_suspend];
         return new UserQuestion(
             SafeText.Of($"Recovered to {target}. Nothing was stopped yet."),
@@ -140,12 +145,12 @@ internal sealed record ConfirmExchange : ExaminingStep
             [
                 new("Undoes", data.Undone) { Lines = 6 },
                 new("Differs", [.. nothing, .. differences.Select(finding => finding.Text)]) { Lines = 2 },
-                new("Beware", [.. Advice(data), .. data.Risks(chosen).Select(finding => finding.Text)]),
+                new("Beware", [.. Advice(data), .. risks.Select(finding => finding.Text)]),
                 .. QuestionPart.Essentials(
-                    $"{(chosen.KeepHistory ? "except history and trends, " : "")}all commits after {after}"
+                    $"{(keepsHistory ? "except history and trends, " : "")}all commits after {after}"
                         + OtherDatabases,
-                    chosen.KeepHistory ? PointInTimeOutline.Keeps(Request) : "the old data, with its history",
-                    $"from your confirmation {PointInTimeOutline.Until(Request)}",
+                    keepsHistory ? PointInTimeOutline.Keeps(Request, keepsHistory) : "the old data, with its history",
+                    $"from your confirmation {PointInTimeOutline.Until(Request, keepsHistory)}",
                     PointInTimeOutline.Rollback(Deployment.Layout.Service)),
             ],
             Details = SafeText.Of($"To inspect the data, on {Node}:\n{Look(Server, owner)}"),

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -13,9 +15,24 @@ internal abstract record ExaminingStep : StandaloneServerStep
     /// <summary>The request, with the set that was chosen.</summary>
     public required PointInTimeRequest Request { get; init; }
 
+    /// <summary>Whether the recovered data may lack commits.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool GoesBack { get; init; }
+
+    /// <summary>Whether a later step carries the history over.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool KeepsHistory { get; init; }
+
     /// <summary>What the request has chosen.</summary>
-    protected CutoverNotes Requested =>
-        new(Request.HoldAlerts, Request.SuspendRetention) { KeepHistory = Request.KeepHistory };
+    protected CutoverNotes Requested => Request.ToNotes(GoesBack) with
+    {
+        KeepHistory = KeepsHistory || Request.KeepHistory,
+        Mistake = Request.Target is { Kind: RecoveryTargetKind.Xid, IsExclusive: true, Value: { } number }
+            ? uint.Parse(number, CultureInfo.InvariantCulture)
+            : null,
+        TrustedPassword = Request.TrustedPassword,
+        Databases = Request.RolledBackDatabases ?? [],
+    };
 
     /// <summary>Examines the data.</summary>
     protected Task<ExaminedData> ExamineAsync(Task<DataSurvey?> inUse, CancellationToken cancellation) =>

@@ -1,6 +1,8 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.PointInTime.History;
+using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
@@ -24,6 +26,14 @@ internal sealed record KeepHistory : NodeStep
     public required string Kept { get; init; }
     public required string Set { get; init; }
     public required IReadOnlyList<string> Excluded { get; init; }
+
+    /// <summary>Whether the user has not demanded it, so that it is skipped where it cannot apply.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDefault { get; init; }
+
+    /// <summary>Whether the old server was down. Unreadable data is then a loss, and no error.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool MayBeUnreadable { get; init; }
 
     public static KeepHistory Plan(
         ServerToRecover target, string user, PgBackRestBackup set, IReadOnlyList<string> excluded) => new()
@@ -59,6 +69,19 @@ internal sealed record KeepHistory : NodeStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
+        var notes = await CutoverNotes.FileOf(Run).ReadAsync(Seen, cancellation).ConfigureAwait(false);
+        if (notes is { HasNoLaterValues: true })
+        {
+            _done = Done("the old data has none of Zabbix's tables", PointInTimeFacts.NoLaterValues, "true");
+            return;
+        }
+
+        if (IsDefault && notes?.WhyNoHistory is { } why)
+        {
+            Skip(why);
+            return;
+        }
+
         var target = await HistorySource.FindTargetAsync(Deployment, Run, cancellation).ConfigureAwait(false);
         var carry = new CarryHistory(
             Deployment,
@@ -77,11 +100,25 @@ internal sealed record KeepHistory : NodeStep
         catch (DrException failure) when (failure.Id != FencedNode.FencedOutId
             && failure.Kind is not (DrErrorKind.Unreachable or DrErrorKind.Timeout))
         {
+            if (MayBeUnreadable && failure.Cause is not ServerCrash)
+            {
+                Skip(failure.Finding.ReplaceLineEndings(" "));
+                return;
+            }
+
             string[] crash = failure.Cause is ServerCrash ? [PointInTimeFacts.HistoryCrash] : [];
             _done = StepState.Done("NOT carried: the error follows the result") with
             {
                 Facts = crash.Append(PointInTimeFacts.HistoryFailure).ToDictionary(fact => fact, _ => failure.Message),
             };
+        }
+
+        void Skip(string why)
+        {
+            var text = $"The history and trends since the target were not carried over: {why}.";
+            messages?.Report(new OperationMessage(IsWarning: true, text));
+            var task = $"{text} To carry them over all the same: Restore-ZabbixHistory {Node}:{Kept}";
+            _done = Done("not carried", StepState.ToDoFact, task);
         }
     }
 

@@ -14,11 +14,23 @@ internal sealed record DataSurvey(
     private static readonly string s_tables =
         EmbeddedText.Read("list-tables.sql").Replace(":unlogged", UnloggedTables.OfDatabase, StringComparison.Ordinal);
 
-    private static readonly string s_zabbix = EmbeddedText.Read("survey-zabbix.sql");
+    private static readonly string s_zabbix = string.Join(
+        " UNION ALL ",
+        new[] { "zabbix", "actions", "logins" }.Select(name => $"(\n{EmbeddedText.Read($"survey-{name}.sql")})"));
 
     // These parts serve only the decision on the cutover.
     private static readonly string[] s_uselessLater =
         [nameof(ZabbixSurvey.Version), nameof(ZabbixSurvey.LastRecordSets)];
+
+    // The preparation reads these again.
+    private static readonly string[] s_ofPreparation =
+    [
+        nameof(ZabbixSurvey.Running), nameof(ZabbixSurvey.OpenProblems), nameof(ZabbixSurvey.ResolvedProblems),
+        nameof(ZabbixSurvey.StepsDone), nameof(ZabbixSurvey.UnsentAlerts), nameof(ZabbixSurvey.NewTasks),
+        nameof(ZabbixSurvey.UpdatesRunCommands), nameof(ZabbixSurvey.Age), nameof(ZabbixSurvey.Accounts),
+        nameof(ZabbixSurvey.ApiTokens), nameof(ZabbixSurvey.SecondFactors), nameof(ZabbixSurvey.Sessions),
+        nameof(ZabbixSurvey.DeletedLogins),
+    ];
 
     /// <summary>The survey of the server in use, for a recovery that stops it first.</summary>
     public static RunFile<DataSurvey> FileOf(string run) => new(run, "in-use");
@@ -52,11 +64,22 @@ internal sealed record DataSurvey(
     public static async Task<DataSurvey> ReadLockedAsync(
         QueriedServer copy, IEnumerable<string> locked, CancellationToken cancellation)
     {
-        var names = string.Join(", ", locked.Select(SqlText.Literal));
-        var parts = $"SELECT * FROM ({s_zabbix}) parts WHERE name IN ({names})";
-        var (zabbix, unread) = await ReadPartsAsync(copy, parts, mayPostpone: false, cancellation)
-            .ConfigureAwait(false);
+        var (zabbix, unread) = await ReadPartsAsync(copy, locked, cancellation).ConfigureAwait(false);
         return Of(zabbix, unread);
+    }
+
+    /// <summary>Reads what decides on alerts and logins.</summary>
+    public static async Task<ZabbixSurvey> ReadActivityAsync(QueriedServer server, CancellationToken stop) =>
+        (await ReadPartsAsync(server, [.. s_ofPreparation, nameof(ZabbixSurvey.TrapPosition)], stop)
+            .ConfigureAwait(false)).Zabbix;
+
+    /// <summary>Reads some properties of <see cref="ZabbixSurvey"/>.</summary>
+    public static Task<(ZabbixSurvey Zabbix, IEnumerable<string> Unread)> ReadPartsAsync(
+        QueriedServer server, IEnumerable<string> properties, CancellationToken cancellation)
+    {
+        var names = string.Join(", ", properties.Select(SqlText.Literal));
+        var parts = $"SELECT * FROM ({s_zabbix}) parts WHERE name IN ({names})";
+        return ReadPartsAsync(server, parts, mayPostpone: false, cancellation);
     }
 
     /// <summary>A survey of Zabbix's tables alone.</summary>
@@ -74,7 +97,8 @@ internal sealed record DataSurvey(
         }
 
         string[] locked = mayPostpone ? [.. results.Locked.Except(s_uselessLater)] : [];
-        return (results.Found with { Locked = locked }, results.ListFailures(except: locked));
+        string[] optional = [.. locked, nameof(ZabbixSurvey.DeletedLogins)];
+        return (results.Found with { Locked = [.. locked.Except(s_ofPreparation)] }, results.ListFailures(optional));
     }
 }
 
@@ -87,67 +111,3 @@ internal sealed record DataSurvey(
 /// <param name="IsChunk">Whether it is a chunk of a hypertable.</param>
 internal sealed record SurveyedTable(
     string Name, long Analyzed, long Live, string? Parent = null, bool IsUnlogged = false, bool IsChunk = false);
-
-/// <summary>An object of Zabbix.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Name">Its name.</param>
-/// <param name="State">A short digest of the secrets and rights that it has; null for none.</param>
-internal sealed record ZabbixObject(long Id, string Name, string? State = null);
-
-/// <summary>The results of survey-zabbix.sql. What could not be read is null.</summary>
-internal sealed record ZabbixSurvey
-{
-    /// <summary>
-    /// The parts whose tables are locked in a recovered server. A recovery that pauses before the commit of a TRUNCATE
-    /// or ALTER TABLE holds the locks of that transaction until it ends.
-    /// </summary>
-    public IReadOnlyList<string> Locked { get; init; } = [];
-
-    public int? Version { get; init; }
-    public IReadOnlyList<ZabbixObject>? Hosts { get; init; }
-    public IReadOnlyList<ZabbixObject>? DiscoveredHosts { get; init; }
-    public IReadOnlyList<ZabbixObject>? Templates { get; init; }
-    public IReadOnlyList<ZabbixObject>? Proxies { get; init; }
-    public IReadOnlyList<ZabbixObject>? Users { get; init; }
-
-    /// <summary>The API tokens that work.</summary>
-    public IReadOnlyList<ZabbixObject>? Tokens { get; init; }
-
-    /// <summary>The maintenance periods that have not expired.</summary>
-    public IReadOnlyList<ZabbixObject>? Maintenances { get; init; }
-
-    /// <summary>The open problems of triggers.</summary>
-    public IReadOnlyList<ZabbixObject>? Problems { get; init; }
-
-    /// <summary>The hosts and items that low-level discovery no longer finds, and whose period is over.</summary>
-    public IReadOnlyList<ZabbixObject>? Expired { get; init; }
-
-    /// <summary>How far the server has read its file of SNMP traps; also null if it reads none.</summary>
-    public IReadOnlyDictionary<string, string>? TrapPosition { get; init; }
-
-    /// <summary>The requests in the last minutes of the audit log. Only a server in recovery lists them.</summary>
-    public IReadOnlyList<string>? LastRecordSets { get; init; }
-
-    /// <summary>Only a server in recovery tells them.</summary>
-    public LostTransactions? Lost { get; init; }
-
-    public long? Escalations { get; init; }
-
-    /// <summary>The messages that are not sent yet.</summary>
-    public long? Alerts { get; init; }
-
-    /// <summary>The remote commands that wait for a proxy.</summary>
-    public long? Commands { get; init; }
-
-    /// <summary>The updates of problems whose actions have not run yet.</summary>
-    public long? Updates { get; init; }
-
-    /// <summary>The entries in the housekeeper's queue.</summary>
-    public long? Deletions { get; init; }
-
-    /// <summary>What the housekeeper deletes, each with its period; also null if it deletes nothing.</summary>
-    public IReadOnlyList<string>? Periods { get; init; }
-
-    /// <summary>The partitioned tables that can take no row of the present time; also null if there are none.</summary>
-    public IReadOnlyList<string>? WithoutPartition { get; init; }
-}

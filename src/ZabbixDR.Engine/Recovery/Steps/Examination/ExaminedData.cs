@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Examination;
 
@@ -16,6 +17,9 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
     public IReadOnlyList<RetentionJob> Jobs { get; init; } = [];
     public IReadOnlyList<string> Subscriptions { get; init; } = [];
     public IReadOnlyList<string> Unread { get; init; } = [];
+    /// <summary>What the housekeeper would delete of the data that comes back.</summary>
+    public IReadOnlyList<OverdueData> Overdue { get; init; } = [];
+
     public SchemaMismatch? Mismatch { get; init; }
 
     /// <summary>The changes of Zabbix's users that the recovered data does not have.</summary>
@@ -58,14 +62,54 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
         return new ExaminedData(then, now, copy.Settings.Database).Describe(notes);
     }
 
+    /// <summary>The data as it was at the target, before the preparation has changed it.</summary>
+    public static RunFile<ExaminedData> FileOf(string run) => new(run, "at-target");
+
+    /// <summary>Why the module does not write to these tables; null if it knows them, or finds no version.</summary>
+    public string? FindUnknownSchema() => Then.Zabbix.Version is { } number
+        ? ZabbixVersion.WhyUnknown(ZabbixVersion.Of(number))
+        : null;
+
+    /// <summary>Adds <see cref="Overdue"/>, if the choices depend on it.</summary>
+    public async Task<ExaminedData> WithOverdueAsync(
+        QueriedServer copy, QueriedServer? inUse, CutoverNotes chosen, CancellationToken cancellation)
+    {
+        if (!chosen.GoesBack || chosen.SuspendRetention || Then.Zabbix.Periods is null)
+        {
+            return this;
+        }
+
+        var (overdue, unread) = await RetentionRisk.ReadAsync(copy, inUse, cancellation).ConfigureAwait(false);
+        return this with { Overdue = overdue, Unread = [.. Unread, .. unread] };
+    }
+
+    /// <summary>Decides what must not act or work once the data serves.</summary>
+    public Holdbacks Decide(CutoverNotes chosen)
+    {
+        if (FindUnknownSchema() is { } why)
+        {
+            var text = $"alerts, logins and retention stay as they were at the target: {why}";
+            return new Holdbacks().With(
+                chosen.GoesBack ? [Findings.Of("unprepared", text)] : [], "Check them in Zabbix yourself.");
+        }
+
+        var monitoring = ZabbixFindings.OnlyIn(Now?.Zabbix.Templates, Then.Zabbix.Templates)
+            .Where(template => template.Name == "ZabbixDR")
+            .Select(_ => Findings.Of("monitoring.lost", "the monitoring of ZabbixDR was installed after the target"));
+        var held = new Holdbacks().With(monitoring, "Run Install-DrMonitoring again.")
+            .HoldActions(Then.Zabbix, Now?.Zabbix, chosen);
+        return RevokedLogins.Hold(held, Then.Zabbix, Now?.Zabbix, chosen).HoldRetention(this, chosen);
+    }
+
     /// <summary>The choices, with what is to come back.</summary>
     public CutoverNotes Note(CutoverNotes chosen) => chosen with
     {
         Tables = Now is null ? [] : TableDifference.OnlyIn(Then, Now, Database),
         Hosts = ZabbixFindings.OnlyIn(Then.Zabbix.Hosts, Now?.Zabbix.Hosts),
         Templates = ZabbixFindings.OnlyIn(Then.Zabbix.Templates, Now?.Zabbix.Templates),
-        Jobs = Jobs,
-        Periods = Then.Zabbix.Periods,
+        WhyNoHistory = FindWhyNoHistory(),
+        HasNoLaterValues = Now is not null && Now.Tables.GetValueOrDefault(Database, []) is { } tables
+            && !Array.Exists(tables, table => table.Name.EndsWith(".items", StringComparison.Ordinal)),
         Locked = Then.Zabbix.Locked,
         TrapPosition = SkipsTraps(chosen) ? Now?.Zabbix.TrapPosition : null,
     };
@@ -91,6 +135,7 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
             "tables.unlogged",
             "unlogged tables, which come back empty:",
             TableDifference.All(Then, Database).Where(table => table.IsUnlogged).Select(table => table.Name)),
+        .. Findings.Listing("databases", "other databases that go back too:", chosen.Databases),
         .. Acting(chosen),
         .. Findings.Listing(
             "discovery.expired",
@@ -113,17 +158,24 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
     ];
 
     // A trap that is read again alerts again, and its value would stand beside the one that is carried over.
-    private static bool SkipsTraps(CutoverNotes chosen) => chosen.HoldAlerts || chosen.KeepHistory;
+    private static bool SkipsTraps(CutoverNotes chosen) =>
+        chosen.HoldAlerts || chosen.KeepHistory || chosen is { GoesBack: true, ResendAlerts: false };
+
+    // PostgreSQL empties unlogged tables when it opens data as a standby, and they are in no backup.
+    private string? FindWhyNoHistory() => FindUnknownSchema()
+        ?? (TableDifference.All(Now ?? Then, Database).Any(table => table.IsUnlogged)
+            ? "reading the old data would empty its unlogged tables"
+            : null);
 
     private IEnumerable<PgRecoveryFinding> Acting(CutoverNotes chosen)
     {
-        if (ZabbixFindings.Pending(Then.Zabbix) is { } pending)
+        if ((chosen.HoldAlerts || chosen.ResendAlerts) && ZabbixFindings.Pending(Then.Zabbix) is { } pending)
         {
             yield return Findings.Of(
                 "alerts",
                 chosen.HoldAlerts
                     ? $"will be held back: {pending}"
-                    : $"will be sent, perhaps a second time, unless held back (-HoldAlerts): {pending}");
+                    : $"will be sent, perhaps a second time: {pending}");
         }
 
         if (ZabbixFindings.HasLaterTraps(Then.Zabbix, Now?.Zabbix))
@@ -132,20 +184,7 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
                 "traps",
                 SkipsTraps(chosen)
                     ? "will not be read again: the SNMP traps since the target"
-                    : "will be read again and may alert, unless held back (-HoldAlerts): SNMP traps since the target");
-        }
-
-        var fate = chosen.SuspendRetention
-            ? "will be suspended:"
-            : "jobs that may delete recovered data, unless suspended (-SuspendRetention):";
-        foreach (var finding in Findings.Listing("retention", fate, Jobs.Select(job => job.Name)))
-        {
-            yield return finding;
-        }
-
-        if (ZabbixFindings.Housekeeping(Then.Zabbix) is { } periods)
-        {
-            yield return Findings.Of("housekeeper", $"{fate} Zabbix's housekeeper keeps {periods}");
+                    : "will be read again, and may alert: the SNMP traps since the target");
         }
     }
 }

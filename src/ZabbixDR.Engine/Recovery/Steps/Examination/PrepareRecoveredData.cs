@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -6,48 +5,46 @@ using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Examination;
 
-/// <summary>Keeps the recovered data from acting where the user does not want that.</summary>
-internal sealed record PrepareRecoveredData : StandaloneServerStep
+/// <summary>Keeps the recovered data from repeating what was done, and from reviving what was revoked.</summary>
+internal sealed record PrepareRecoveredData : PreparingStep
 {
     // A server in recovery does not list them.
     private const string Prepared = "SELECT json_agg(format('%L in %s', gid, database)) FROM pg_prepared_xacts";
 
-    private static readonly string s_parts = EmbeddedText.Read("prepare-zabbix.sql");
     private StepState _look = StepState.NotDone("the data is as it was at the target");
 
     /// <summary>Whether the run stops the Zabbix servers.</summary>
     public bool StopsZabbix { get; init; }
 
-    /// <summary>The server in use; null if it has stopped.</summary>
-    public string? Primary { get; init; }
+    /// <summary>The choices of a run without an earlier examination; null if that has left its notes.</summary>
+    public CutoverNotes? Chosen { get; init; }
 
     public static PrepareRecoveredData Plan(
-        ServerToRecover server, StandaloneServer standalone, PointInTimeRequest request, bool stopsZabbix,
+        ServerToRecover server, StandaloneServer standalone, IPreparationOptions options, bool stopsZabbix,
         INode? primary) => new()
         {
             Id = "prepare-data",
             Node = server.Node.Name,
             What = "Prepare the recovered data for service"
-                + (request.HoldAlerts ? ", hold back its alerts" : "")
-                + (request.SuspendRetention ? ", suspend its retention jobs" : ""),
-            Why = "As soon as they start, Zabbix and the extensions resume the work that is pending in the data.",
+                + (options.HoldAlerts ? ", hold back its alerts" : "")
+                + (options.SuspendRetention ? ", suspend its retention jobs" : ""),
+            Why = "Zabbix and the extensions would repeat the work that is pending in the data, and revoked logins "
+                + "would work again.",
             Commands =
             [
                 "(psql) UPDATE ha_node: the servers have stopped",
-                "(psql, to hold alerts back) DELETE FROM escalations; UPDATE alerts, task: failed, expired",
-                "(psql, to hold alerts back or keep the history) UPDATE globalvars: skip the SNMP traps that were read",
+                "(psql, for actions that must not run) DELETE or UPDATE escalations, alerts, task, globalvars",
+                "(psql, for revoked logins) DELETE FROM sessions; UPDATE token, users; INSERT INTO users_groups",
                 "(psql, to suspend retention) UPDATE config or settings, part_config, cron.job, bgw_job",
             ],
             Idempotent = true,
-            Proof = "PostgreSQL has accepted each requested statement.",
+            Proof = "PostgreSQL has accepted each statement.",
             Undo = "Nothing to undo: the recovered data is not in use yet.",
-            TimeLimit = TimeSpan.FromMinutes(15),
+            TimeLimit = Patience,
             Server = standalone,
             StopsZabbix = stopsZabbix,
             Primary = primary?.Name,
         };
-
-    public override IEnumerable<string?> OtherNodes() => [Primary];
 
     public override Task<StepState> LookAsync(CancellationToken cancellation) => Task.FromResult(_look);
 
@@ -55,80 +52,69 @@ internal sealed record PrepareRecoveredData : StandaloneServerStep
     {
         await EnsureAsync(cancellation).ConfigureAwait(false);
         var notes = await CutoverNotes.FileOf(Server.Run).ReadAsync(Seen, cancellation).ConfigureAwait(false)
-            ?? new CutoverNotes(HoldAlerts: false, SuspendRetention: false);
-        var late = await ExamineLockedAsync(notes, cancellation).ConfigureAwait(false);
-        var wishes = new
+            ?? Chosen ?? new CutoverNotes(HoldAlerts: false, SuspendRetention: false);
+        var (held, seen, traps) = (new Holdbacks(), new List<PgRecoveryFinding>(), notes.TrapPosition);
+        if (Chosen is not null || notes.GoesBack || notes.HoldAlerts || notes.SuspendRetention)
         {
-            Alerts = notes.HoldAlerts,
-            Housekeeper = notes.SuspendRetention,
-            Nodes = StopsZabbix,
-            Traps = notes.TrapPosition is not null,
-            TrapPosition = await ReadTrapPositionAsync(notes, cancellation).ConfigureAwait(false),
-        };
-        var (changed, failure) = await QueriedServer.TryAsync(
-            () => new ChangedServer(Recovered).OnZabbixAsync<Dictionary<string, long>>(s_parts, wishes, cancellation))
-            .ConfigureAwait(false);
+            var data = await ExamineAsync(notes, cancellation).ConfigureAwait(false);
+            seen.AddRange(await DescribeAsync(data, notes, cancellation).ConfigureAwait(false));
+            held = await DecideAsync(data, notes, cancellation).ConfigureAwait(false);
 
-        // Without the change of ha_node, Zabbix only starts later.
-        failure ??= changed!.Failed.Where(part => part.Key != "Nodes").Select(part => part.Value).FirstOrDefault();
-        if (failure is not null && (wishes.Alerts || wishes.Housekeeper || wishes.Traps))
-        {
-            throw RecoveredDataUnprepared(failure);
+            // The question may have waited for hours.
+            traps = traps is null ? null : data.Now?.Zabbix.TrapPosition ?? traps;
         }
 
+        var rows = await ApplyAsync(held, StopsZabbix, traps, cancellation).ConfigureAwait(false);
+        await SuspendAsync(held, cancellation).ConfigureAwait(false);
         var prepared = await Recovered.ReadAsync<string[]>(Psql.MaintenanceDatabase, Prepared, cancellation)
             .ConfigureAwait(false);
-        PgRecoveryFinding[] findings =
-        [
-            .. late,
-            .. notes.SuspendRetention ? await SuspendAsync(notes, cancellation).ConfigureAwait(false) : [],
-            .. Findings.Listing(
-                "prepared",
-                "prepared transactions that hold their locks until COMMIT PREPARED or ROLLBACK PREPARED:",
-                prepared ?? []),
-        ];
-        messages.Warn(findings);
-        var rows = (changed?.Found ?? []).Select(part => $"{part.Key} {part.Value}");
-        _look = StepState.Done($"rows changed: {string.Join(", ", rows.DefaultIfEmpty("none"))}").With(findings);
+        seen.AddRange(Findings.Listing(
+            "prepared",
+            "prepared transactions that hold their locks until COMMIT PREPARED or ROLLBACK PREPARED:",
+            prepared ?? []));
+        _look = Report(rows, [.. seen, .. held.Findings], held.ToDo, messages);
     }
 
-    // This must come before the changes, which delete the alerts that it counts.
-    private async Task<IReadOnlyList<PgRecoveryFinding>> ExamineLockedAsync(
-        CutoverNotes notes, CancellationToken cancellation)
+    // The changes delete what the examination counts, so a repeated step takes the data from its first attempt.
+    private async Task<ExaminedData> ExamineAsync(CutoverNotes notes, CancellationToken cancellation)
     {
-        if (notes.Locked.Count == 0)
+        var file = ExaminedData.FileOf(Server.Run);
+        var later = ReadLaterAsync(cancellation);
+        if (await file.ReadAsync(Seen, cancellation).ConfigureAwait(false) is { } first)
         {
-            return [];
+            return first with { Now = await later.ConfigureAwait(false) };
         }
 
-        var inUse = Primary is null
-            ? await DataSurvey.FileOf(Server.Run).ReadAsync(Seen, cancellation).ConfigureAwait(false)
-            : await DataSurvey.ReadAsync(new QueriedServer(RunNodes.Change(Primary), Server.Settings), cancellation)
-                .ConfigureAwait(false);
-        return await ExaminedData.DescribeLockedAsync(Recovered, inUse, notes, cancellation).ConfigureAwait(false);
+        var data = await ExaminedData.ReadAsync(Recovered, later, Deployment.Topology, [], cancellation)
+            .ConfigureAwait(false);
+        data = await (data with { Mismatch = null }).WithOverdueAsync(Recovered, InUse, notes, cancellation)
+            .ConfigureAwait(false);
+        await file.WriteAsync(Changed, data with { Now = null }, cancellation).ConfigureAwait(false);
+        return data;
     }
 
-    // The question may have waited for hours.
-    private async Task<IReadOnlyDictionary<string, string>?> ReadTrapPositionAsync(
-        CutoverNotes notes, CancellationToken cancellation)
+    private async Task<DataSurvey?> ReadLaterAsync(CancellationToken cancellation) => InUse is { } primary
+        ? await DataSurvey.ReadAsync(primary, cancellation).ConfigureAwait(false)
+        : await DataSurvey.FileOf(Server.Run).ReadAsync(Seen, cancellation).ConfigureAwait(false);
+
+    // What no earlier step has reported.
+    private async Task<IEnumerable<PgRecoveryFinding>> DescribeAsync(
+        ExaminedData data, CutoverNotes notes, CancellationToken cancellation)
     {
-        if (notes.TrapPosition is null || Primary is null)
+        if (Chosen is not null)
         {
-            return notes.TrapPosition;
+            return data.Describe(notes);
         }
 
-        var primary = new QueriedServer(RunNodes.Change(Primary), Server.Settings);
-        var (now, _) = await DataSurvey.ReadZabbixAsync(primary, cancellation).ConfigureAwait(false);
-        return now.TrapPosition ?? notes.TrapPosition;
+        var late = notes.Locked.Count == 0
+            ? []
+            : await ExaminedData.DescribeLockedAsync(Recovered, data.Now, notes, cancellation).ConfigureAwait(false);
+        return [.. late, .. Findings.Listing("unread", "retention that was not examined:", data.Unread)];
     }
 
-    // A table may have been locked when the data was examined.
-    private async Task<List<PgRecoveryFinding>> SuspendAsync(CutoverNotes notes, CancellationToken cancellation)
+    private async Task SuspendAsync(Holdbacks held, CancellationToken cancellation)
     {
-        var (jobs, unread) = await RetentionJob.FindAsync(Recovered, cancellation).ConfigureAwait(false);
-        notes = notes with { Jobs = [.. notes.Jobs.Union(jobs)] };
-        await CutoverNotes.FileOf(Server.Run).WriteAsync(Changed, notes, cancellation).ConfigureAwait(false);
-        foreach (var job in jobs)
+        foreach (var job in held.Jobs)
         {
             if (await job.SuspendAsync(Recovered, cancellation).ConfigureAwait(false) is { } failure)
             {
@@ -136,25 +122,10 @@ internal sealed record PrepareRecoveredData : StandaloneServerStep
             }
         }
 
-        var periods = notes.Periods is { } kept ? $" Its storage periods were {string.Join(", ", kept)}." : "";
-        return
-        [
-            Findings.Of(
-                "housekeeper.suspended",
-                $"Zabbix's housekeeper is disabled, so the database will grow. Enable it in the frontend.{periods}"),
-            .. notes.Jobs.Select(job => Findings.Of(
-                "retention.suspended",
-                $"suspended: {job.Name}. To resume it, run in database {job.Owner!.Database}: {job.Resume}")),
-            .. Findings.Listing("unread", "not suspended:", unread),
-        ];
+        if (held.Housekeeper.Count + held.Jobs.Count > 0)
+        {
+            await new SuspendedRetention(held.Housekeeper, held.Jobs).RecordAsync(Recovered, cancellation)
+                .ConfigureAwait(false);
+        }
     }
-
-    /// <error>The alerts or the retention jobs of the recovered data could not be held back.</error>
-    private DrException RecoveredDataUnprepared(string why) => DrException.Of(
-        DrErrorKind.InvalidData,
-        Node,
-        What,
-        why,
-        $"The recovered data is not in use. Fix the cause there (its socket is in {Server.Folder}), or recover again "
-            + "without -HoldAlerts, -SuspendRetention and -KeepHistory.");
 }

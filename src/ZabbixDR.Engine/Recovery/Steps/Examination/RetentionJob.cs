@@ -31,6 +31,14 @@ internal sealed record RetentionJob(string Name, string Suspend, string Resume)
     /// <summary>The owner of the table that has the job.</summary>
     public TableOwner? Owner { get; init; }
 
+    /// <summary>The table whose partitions or chunks it drops; null if that is not known.</summary>
+    public string? Table { get; init; }
+
+    /// <summary>Whether its next run drops one; null if that is not known.</summary>
+    public bool? IsDue { get; init; }
+
+    public string DescribeResume() => $"To resume it, run in database {Owner?.Database}: {Resume}";
+
     /// <summary>Finds the jobs in all databases of the recovered server.</summary>
     public static async Task<(IReadOnlyList<RetentionJob> Jobs, IReadOnlyList<string> Unread)> FindAsync(
         QueriedServer copy, CancellationToken cancellation)

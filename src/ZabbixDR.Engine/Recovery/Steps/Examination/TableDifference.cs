@@ -20,19 +20,25 @@ internal static class TableDifference
     /// <param name="zabbix">The name of Zabbix's database, which is left out before its tables.</param>
     public static IEnumerable<PgRecoveryFinding> Describe(DataSurvey then, DataSurvey now, string zabbix)
     {
-        var (old, current) = (Comparable(then, now, zabbix), Comparable(now, then, zabbix));
-        var rows = Rows(current).ToDictionary(table => table.Name, table => table.Live, StringComparer.Ordinal);
-        var shrunk = Rows(old).Where(table => !IsTransient(table))
-            .Where(table => rows.TryGetValue(table.Name, out var live) && live < table.Analyzed * Fewer)
-            .OrderByDescending(table => table.Analyzed).Take(MostShrunk);
+        var shrunk = Shrunk(then, now, zabbix).OrderByDescending(one => one.Table.Analyzed).Take(MostShrunk);
         return
         [
             .. Findings.Listing("tables.back", "comes back:", Name(OnlyIn(then, now, zabbix))),
             .. Findings.Listing("tables.lost", "gets lost: ", Name(OnlyIn(now, then, zabbix))),
-            .. shrunk.Select(table => Findings.Of("tables.rows", string.Create(
+            .. shrunk.Select(one => Findings.Of("tables.rows", string.Create(
                 CultureInfo.InvariantCulture,
-                $"{table.Name}: about {table.Analyzed} rows then, {rows[table.Name]} now"))),
+                $"{one.Table.Name}: about {one.Table.Analyzed} rows then, {one.Rows} now"))),
         ];
+    }
+
+    /// <summary>The tables that had many more rows at the target, each with the rows that it has now.</summary>
+    public static IEnumerable<(SurveyedTable Table, long Rows)> Shrunk(DataSurvey then, DataSurvey now, string zabbix)
+    {
+        var (old, current) = (Comparable(then, now, zabbix), Comparable(now, then, zabbix));
+        var rows = Rows(current).ToDictionary(table => table.Name, table => table.Live, StringComparer.Ordinal);
+        return Rows(old).Where(table => !IsTransient(table))
+            .Where(table => rows.TryGetValue(table.Name, out var live) && live < table.Analyzed * Fewer)
+            .Select(table => (table, rows[table.Name]));
     }
 
     /// <summary>The tables and databases that one server has, and the other has not.</summary>

@@ -14,10 +14,10 @@ internal static class ZabbixFindings
         .. Both("proxies", "proxies", then.Proxies, now.Proxies),
         .. Both("maintenances", "maintenance periods", then.Maintenances, now.Maintenances),
         .. Both("users", "users", then.Users, now.Users),
-        .. Named("users.changed", "users with an earlier password, role or groups", Changed(then.Users, now.Users)),
+        .. Named("users.changed", "users who had another password, role or groups", Changed(then.Users, now.Users)),
         .. Named(
             "tokens.back",
-            "revoked API tokens that work again",
+            "revoked API tokens that come back",
             [.. OnlyIn(then.Tokens, now.Tokens), .. Changed(then.Tokens, now.Tokens)]),
         .. Named(
             "tokens.lost",
@@ -31,13 +31,15 @@ internal static class ZabbixFindings
     ];
 
     /// <summary>What Zabbix would send or run for the time before the target; null for nothing.</summary>
-    public static string? Pending(ZabbixSurvey data)
+    public static string? Pending(ZabbixSurvey data) => Count(
+        (data.Escalations, "escalation"),
+        (data.Alerts, "unsent alert"),
+        (data.Commands, "remote command"),
+        (data.Updates, "problem update"));
+
+    /// <summary>Lists the kinds of which there are any, with their numbers; null for none.</summary>
+    public static string? Count(params (long? Count, string Kind)[] kinds)
     {
-        (long? Count, string Kind)[] kinds =
-        [
-            (data.Escalations, "escalation"), (data.Alerts, "unsent alert"), (data.Commands, "remote command"),
-            (data.Updates, "problem update"),
-        ];
         var counted = kinds.Where(one => one.Count > 0).Select(one => Counted(one.Count, one.Kind));
         return string.Join(", ", counted) is { Length: > 0 } text ? text : null;
     }

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
 
@@ -89,15 +90,16 @@ internal sealed record AdvanceIds : StandaloneServerStep
         }
     }
 
-    // The margin alone covers the last minutes before a loss, which were not archived.
+    // Zabbix's ids have 64 bits, so the gap can be far more than any server gives out. Other sequences may be numbers
+    // that people read, and get only the margin.
     private async Task<IdCounters> GuessAsync(IdCounters? read, CancellationToken cancellation)
     {
         var own = await IdCounters.ReadAsync(Recovered, cancellation).ConfigureAwait(false);
-        var why = $"those of the old database are unknown, so only {IdCounters.Margin} of each kind are skipped";
-        return own with
-        {
-            Sequences = read is { Sequences.Count: > 0 } ? read.Sequences : own.Sequences,
-            Unread = [why, .. read?.Unread ?? [], .. own.Unread],
-        };
+        var (data, _) = await DataSurvey.ReadPartsAsync(Recovered, [nameof(ZabbixSurvey.Age)], cancellation)
+            .ConfigureAwait(false);
+        var guess = own.After(TimeSpan.FromSeconds(Math.Max(0, data.Age ?? 0)));
+        return read is { Sequences.Count: > 0 }
+            ? guess with { Sequences = read.Sequences, Unread = own.Unread }
+            : guess;
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 
@@ -8,13 +9,16 @@ namespace ZabbixDR.Engine.Recovery.Steps.Ids;
 /// <param name="Zabbix">Those of Zabbix's tables, by TABLE.COLUMN.</param>
 /// <param name="Sequences">The values of the sequences, by database and name. Descending ones are negated.</param>
 /// <param name="Unread">What could not be read, each with the reason.</param>
-internal sealed record IdCounters(
+internal sealed partial record IdCounters(
     Dictionary<string, decimal> Zabbix,
     Dictionary<string, Dictionary<string, decimal>> Sequences,
     IReadOnlyList<string> Unread)
 {
     /// <summary>The ids that are skipped. The service gives out more between the reading and its stop.</summary>
     public const int Margin = 10_000;
+
+    // More than any server gives out of one kind: at once, and then in each second.
+    private const int Burst = 10_000_000, Rate = 100;
 
     private static readonly string s_read = EmbeddedText.Read("read-ids.sql");
     private static readonly string s_advance = EmbeddedText.Read("advance-ids.sql");
@@ -51,6 +55,19 @@ internal sealed record IdCounters(
         return new IdCounters(zabbix?.Found ?? [], sequences, [.. unread.OfType<string>()]);
     }
 
+    /// <summary>The counters that a server with these can have reached some time later.</summary>
+    public IdCounters After(TimeSpan time)
+    {
+        var given = Burst + (Rate * (decimal)Math.Ceiling(time.TotalSeconds));
+        var others = Sequences.Values.SelectMany(some => some.Keys).Where(name => !OfZabbix().IsMatch(name)).ToList();
+        string[] doubt = others is [] ? [] : [$"only {Margin} values of {NameList.Of(others, 5)} are skipped"];
+        return this with
+        {
+            Zabbix = Zabbix.ToDictionary(counter => counter.Key, counter => counter.Value + given),
+            Unread = [.. Unread, .. doubt],
+        };
+    }
+
     /// <summary>Whether data that was advanced for these counters gives out none of the later ones again.</summary>
     public bool Covers(IdCounters later)
     {
@@ -82,6 +99,10 @@ internal sealed record IdCounters(
 
         return [.. failures.OfType<string>()];
     }
+
+    // Nothing outside the database keeps their values.
+    [GeneratedRegex(@"\.(changelog_changelogid|housekeeper_housekeeperid|proxy_[a-z]+_id)_seq\z")]
+    private static partial Regex OfZabbix();
 
     // A sequence with little room, such as one of type smallint, gets no margin.
     private static string SetSequences(Dictionary<string, decimal> values) =>

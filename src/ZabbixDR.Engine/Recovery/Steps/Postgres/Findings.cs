@@ -6,7 +6,6 @@ namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 /// <summary>Makes the findings about recovered data, and takes them through the journal into the result.</summary>
 internal static class Findings
 {
-    private const string Fact = "findings";
     private const int MostShown = 5;
 
     // Each copy of the journal has them.
@@ -28,25 +27,26 @@ internal static class Findings
     public static string Summary(IEnumerable<PgRecoveryFinding> findings) =>
         $"findings: {string.Join(", ", findings.Select(finding => finding.Id).Distinct().DefaultIfEmpty("none"))}";
 
-    /// <summary>Shows findings as warnings.</summary>
+    /// <summary>Shows findings. Those that name no loss and no risk are only verbose messages.</summary>
     public static void Warn(this IProgress<OperationMessage>? messages, IEnumerable<PgRecoveryFinding> findings)
     {
         foreach (var finding in findings)
         {
-            messages?.Report(new OperationMessage(IsWarning: true, finding.Text));
+            messages?.Report(new OperationMessage(IsWarning: !IsExpected(finding.Id), finding.Text));
         }
     }
 
     /// <summary>The state of a step, with findings for the result.</summary>
     public static StepState With(this StepState state, IReadOnlyCollection<PgRecoveryFinding> findings) => state with
     {
-        Facts = new Dictionary<string, string>(state.Facts) { [Fact] = JsonSerializer.Serialize(findings) },
+        Facts = new Dictionary<string, string>(state.Facts)
+        {
+            [StepState.FindingsFact] = JsonSerializer.Serialize(findings),
+        },
     };
 
-    /// <summary>The findings of all steps of a run.</summary>
-    public static IEnumerable<PgRecoveryFinding> In(DrRun run) => run.Steps
-        .Select(step => step.Facts.GetValueOrDefault(Fact)).OfType<string>()
-        .SelectMany(json => JsonSerializer.Deserialize<PgRecoveryFinding[]>(SafeText.OfJson(json))!);
+    private static bool IsExpected(string id) => id.Split('.')
+        is [_, "back" or "renamed" or "rows" or "changed" or "undone" or "done"] or ["problems" or "traps", ..];
 
     // A name can have any character, and a line end would forge a line.
     private static string OneLine(string text) => SafeText.Of(text).Replace('\n', '?');

@@ -21,6 +21,9 @@ internal static class PointInTimeFacts
     /// <summary>The history that was carried over, as JSON.</summary>
     public const string History = "history";
 
+    /// <summary>Is there if the old data has no history to carry over.</summary>
+    public const string NoLaterValues = "noLaterValues";
+
     /// <summary>Why it was not carried over.</summary>
     public const string HistoryFailure = "historyFailure";
 

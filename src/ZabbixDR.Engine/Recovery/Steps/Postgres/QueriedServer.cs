@@ -13,7 +13,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 /// <param name="Node">The server's node.</param>
 /// <param name="Settings">How the server is reached.</param>
 /// <param name="IsCopy">Whether it is a <see cref="StandaloneServer"/>, where each role can log in.</param>
-internal sealed record QueriedServer(IChangingNode Node, PostgresSettings Settings, bool IsCopy = false)
+internal sealed record QueriedServer(INode Node, PostgresSettings Settings, bool IsCopy = false)
 {
     // A limit of -2 marks a database that is being dropped.
     private const string Databases =

@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Zabbix;
@@ -23,6 +24,25 @@ internal sealed record CompareZabbixSchema : NodeStep
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRollback { get; init; }
 
+    /// <summary>Whether it fails unless the operator has agreed to an upgrade.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool RefusesUpgrade { get; init; }
+
+    /// <summary>Whether an earlier step has compared them, which holds unless the run was interrupted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsForResume { get; init; }
+
+    /// <summary>The ids of the steps that start Zabbix; null in a plan that does not compare again.</summary>
+    public IReadOnlyList<string>? Starts { get; init; }
+
+    public static CompareZabbixSchema? PlanForResume(INode primary, IReadOnlyList<(INode Node, string Unit)> zabbix) =>
+        zabbix.Count == 0 ? null : Plan(primary).Before(zabbix) with
+        {
+            What = "Compare Zabbix with its schema again, if the run was interrupted",
+            RefusesUpgrade = true,
+            IsForResume = true,
+        };
+
     public static CompareZabbixSchema Plan(INode primary, TakeFullBackup? backup = null) => new()
     {
         Id = "compare-zabbix",
@@ -41,10 +61,18 @@ internal sealed record CompareZabbixSchema : NodeStep
         Backup = backup,
     };
 
+    /// <summary>The step for a plan that starts these servers after it.</summary>
+    public CompareZabbixSchema Before(IEnumerable<(INode Node, string Unit)> zabbix) =>
+        this with { Starts = [.. zabbix.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, "").Id)] };
+
+    public override bool IsRepeatedBefore(IEnumerable<DrPlanStep> left) =>
+        left.Any(step => Starts?.Contains(step.Id) is true);
+
     public override Task AbandonAsync(CancellationToken cancellation) =>
         Backup?.In(Deployment, RunNodes).AbandonAsync(cancellation) ?? Task.CompletedTask;
 
-    public override Task<StepState> LookAsync(CancellationToken cancellation) => Task.FromResult(_look);
+    public override Task<StepState> LookAsync(CancellationToken cancellation) =>
+        Task.FromResult(IsForResume && Resumption is null ? StepState.Done("the run was not interrupted") : _look);
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
@@ -64,9 +92,13 @@ internal sealed record CompareZabbixSchema : NodeStep
             return;
         }
 
-        if (IsRollback && mismatch is { IsUpgrade: true, IsTotal: true, IsHalfway: false })
+        if ((IsRollback || RefusesUpgrade) && Resumption is not { AcceptsUpgrade: true }
+            && mismatch is { IsUpgrade: true, IsTotal: true, IsHalfway: false })
         {
-            throw ZabbixWouldUpgrade(mismatch);
+            throw mismatch.ZabbixWouldUpgrade(
+                Node,
+                $"PostgreSQL runs on the {(IsRollback ? "old" : "recovered")} data, and Zabbix stays stopped. Install "
+                    + $"Zabbix {mismatch.Schema} again. To upgrade instead, give Resume-DrRun -UpgradeSchema.");
         }
 
         messages?.Report(new(IsWarning: true, $"The database has {mismatch}."));
@@ -79,14 +111,6 @@ internal sealed record CompareZabbixSchema : NodeStep
         var facts = new Dictionary<string, string> { [StepState.ToDoFact] = $"{text} See zabbix-upgrade.md." };
         _look = StepState.Done(text) with { Facts = mismatch.IsUpgrade ? facts : [] };
     }
-
-    /// <error>A rollback has left Zabbix stopped, because the installed server would upgrade the old data.</error>
-    private DrException ZabbixWouldUpgrade(SchemaMismatch mismatch) => DrException.Of(
-        DrErrorKind.Precondition,
-        Node,
-        What,
-        $"the database has {mismatch}",
-        $"PostgreSQL runs on the old data, and Zabbix stays stopped. Install Zabbix {mismatch.Schema} again.");
 
     private async Task<string> BackUpAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
