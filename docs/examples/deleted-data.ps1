@@ -4,7 +4,7 @@
 Finds the transaction that deleted something, and brings that back. Zabbix keeps running, and later changes stay.
 .DESCRIPTION
 It lists the transactions that match, and takes the last one, or that of -Xid. The restore shows its plan, and asks.
-To undo everything since that transaction instead, pipe it to Restore-PgPointInTime -Exclusive -KeepHistory.
+To undo everything since that transaction instead, pipe it to Restore-PgPointInTime -Exclusive.
 .EXAMPLE
 ./deleted-data.ps1 -Name web01
 A host, a template, an item or another object that was deleted in Zabbix within the last day.
