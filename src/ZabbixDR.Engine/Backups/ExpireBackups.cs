@@ -98,6 +98,7 @@ public sealed class ExpireBackups
 
         node = RepositoryHost.Of(deployment, request.Repository) ?? node;
         var tried = TitleOf(deployment, request);
+        await RequireInService.RunAsync(deployment, tried, cancellation).ConfigureAwait(false);
         await SharedNode.DemandFreeAsync(node, tried, cancellation).ConfigureAwait(false);
         (await ConcurrentBackupCheck.ReadAsync(deployment, cancellation).ConfigureAwait(false)).RequireNone(tried);
         var expiries = await Expiry.PrepareAsync(deployment, node, request, content, cancellation)
