@@ -52,6 +52,9 @@ internal sealed class FindRecoveryLoss(
             {
                 { } hole => $"{windows.LostAtGap(own.Window)}: {windows.Read.DescribeGap(hole)}",
                 null when primary is null => $"{after} and not archived",
+                null when own.Window.Branch == PgTimelineBranch.Stray =>
+                    $"what {primary.Node.Name} has committed since the two timelines parted. On the other one, {after} "
+                    + "and not archived",
                 null => "nothing: the primary archives all its WAL before it is stopped",
             });
         }

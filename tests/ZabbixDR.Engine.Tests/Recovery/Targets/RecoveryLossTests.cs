@@ -20,4 +20,15 @@ public sealed class RecoveryLossTests
         Assert.EndsWith("about 39 transactions", loss);
         Assert.InRange(cluster.Searched.Count, 1, mostSearched);
     }
+
+    [Fact]
+    public async Task A_primary_whose_timeline_is_not_in_the_archive_loses_its_commits_to_another_timeline()
+    {
+        var cluster = new ArchivedCluster().Write(1, 1, 1, 5).Set("F", 1, 2, 2)
+            .Fork(1, 5, 2).Write(2, 5, 10, 3).Leads(3, 7);
+
+        Assert.Matches(
+            "^what .* has committed since the two timelines parted",
+            await cluster.LossAsync(RecoveryTarget.Latest, 2, now: 20));
+    }
 }
