@@ -43,6 +43,24 @@ public abstract partial class RecoveryChain
         return result;
     }
 
+    /// <summary>A rebuild on a host that still has the old data keeps the values since the target.</summary>
+    /// <param name="stop">Stops the deployment.</param>
+    protected async Task RebuildBesideOldDataAsync(Func<Task> stop)
+    {
+        var zabbix = new BusyZabbix(Lab, "survived");
+        await zabbix.StartAsync();
+        var (kept, target) = (Rows.Count, DateTimeOffset.UtcNow);
+        await zabbix.GoOnAsync();
+        var leader = await Lab.LeaderAsync();
+        await ArchiveAsync(leader);
+        await stop();
+
+        Run($"Restore-DrCluster {leader} -TargetTime '{target:O}'");
+
+        await RequireServiceAsync(lostAfter: kept);
+        Assert.Equal("0,1,7|0|0|0", await zabbix.DescribeAsync());
+    }
+
     private async Task FollowAdviceAsync(BusyZabbix zabbix)
     {
         Assert.Contains("the housekeeper for history", Findings("recovery.retention"), StringComparison.Ordinal);

@@ -9,6 +9,7 @@ public sealed class SingleServerDefaultsTests(LabFixture fixture) : SingleServer
     {
         await ShellAsync($"echo '10.77.9.40 nas old-nas' >>/etc/hosts; echo '# old' >{Rules}");
         BeginBackups();
+        await RequireReplacedServerRefusedAsync();
         await RecoverBusyZabbixAsync();
 
         var run = await RebuildBusyZabbixAsync(async () =>
@@ -24,5 +25,19 @@ public sealed class SingleServerDefaultsTests(LabFixture fixture) : SingleServer
         Assert.Contains(run.ToDo, task => task.Contains(Rules, StringComparison.Ordinal));
         Assert.Equal("", await ShellAsync("find /etc -name '.zabbixdr-2*'"));
         Assert.Contains("./old/", await ShellAsync("cat /var/lib/zabbixdr/replaced-*/*.tar | tar -it"));
+
+        await RebuildBesideOldDataAsync(() => ShellAsync("systemctl stop zabbix-server 'postgresql@*'"));
+    }
+
+    private async Task RequireReplacedServerRefusedAsync()
+    {
+        var label = Run("Get-PgBackRestBackup -Latest").As<PgBackRestBackup>()[0].Label;
+        await ShellAsync($"cd /; runuser -u postgres -- pgbackrest --stanza=zabbix --set={label} annotate "
+            + "--annotation=zabbixdr-history=version=1,timeline=9,1=0/1000000");
+
+        Refuse("Invoke-PgBackRestBackup", "ServerReplaced");
+        Refuse("Remove-PgBackRestBackup", "ServerReplaced");
+        Refuse("Backup-DrConfiguration", "ServerReplaced");
+        Run("Invoke-PgBackRestBackup Full -Repository 1 -TakeOver");
     }
 }

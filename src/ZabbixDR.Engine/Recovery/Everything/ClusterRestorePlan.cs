@@ -5,6 +5,8 @@ using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.PgBackRest.Keeping;
 using ZabbixDR.Engine.Recovery.Everything.Surviving;
+using ZabbixDR.Engine.Recovery.PointInTime.History;
+using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
@@ -29,8 +31,6 @@ namespace ZabbixDR.Engine.Recovery.Everything;
 /// </summary>
 public static class ClusterRestorePlan
 {
-    internal const string LaterValues = "later history";
-
     private const string IsRecovered = "Its data is recovered, and PostgreSQL was shut down cleanly.";
     private const string AtDamage = ". If a WAL segment turns out to be damaged, also everything from that segment on";
     private const string NoUndo = "Cannot be undone: new writes are in the new timeline only.";
@@ -125,6 +125,11 @@ public static class ClusterRestorePlan
         DeploymentSession deployment, DeploymentState state, ClusterToRestore facts, string run)
     {
         RebuildRules.RequireLost(state);
+        if (facts is { Chosen.KeepHistory: true, HasLaterValues: false })
+        {
+            throw HistoryErrors.HistoryNotOnHost(facts.Target.Node.Name);
+        }
+
         var set = facts.Path.Set;
         state.With(state.Descriptions with { Set = set }).Drift.Require(RebuildAgreements.Database);
         var time = facts.Goal.Kind switch
@@ -136,17 +141,11 @@ public static class ClusterRestorePlan
         var steps = Steps(deployment, run, facts);
         var backup = steps.OfType<TakeFullBackup>().Single();
         var source = facts.StartsAt is null ? $"from backups{time}" : "on the data that has survived";
-        string[] later = facts.HasLaterValues ? [$"{facts.Target.Node.Name}:{facts.Target.AsidePath}"] : [];
         return new PlanDraft($"Rebuild the whole deployment {source}", steps)
         {
             Loses = facts.Loss + (facts is { StopsAtGap: true, Path.Gap: null, StartsAt: null } ? AtDamage : "")
                 + EarlierDatabase.Loss(facts.Path.Use),
-            ToDo =
-            [
-                .. EarlierDatabase.ToDo(deployment.Topology, facts.Path.Use, backup.Repository),
-                .. later.Select(path => "The history and trends since the target are only in the old data. If you "
-                    + $"trust it, carry them over: Restore-ZabbixHistory {path}"),
-            ],
+            ToDo = [.. EarlierDatabase.ToDo(deployment.Topology, facts.Path.Use, backup.Repository)],
             Observed =
             [
                 new("set", $"{set.Label} in repository {set.Repository}, of database {set.SystemIdentifier}"),
@@ -154,7 +153,6 @@ public static class ClusterRestorePlan
                 new("recovered on", $"{facts.Target.Node.Name}, {facts.Target.DataDirectory}"),
                 .. RebuildLayout.Of(deployment.Topology).Observed(facts),
                 .. EmptyInstance.Observed(state),
-                .. later.Select(path => new DrObservation(LaterValues, path)),
                 .. facts.Notices,
                 .. RebuildNotices.OfRenewal(deployment.Topology, steps),
             ],
@@ -183,6 +181,7 @@ public static class ClusterRestorePlan
         var backupNode = RepositoryHost.Of(deployment, backupRepository) ?? target.Node;
         var canKeep = RepositoryHost.Demand(topology, backupRepository).KeepsBackups;
         var cluster = string.Join(',', facts.Members.Select(member => member.InitialCluster));
+        var keepsHistory = facts is { HasLaterValues: true, Chosen.SkipHistory: false };
         List<INode> servers = [target.Node, .. replicas.Select(one => one.Node)];
         IEnumerable<DrPlanStep?> steps =
         [
@@ -271,15 +270,22 @@ public static class ClusterRestorePlan
             .. PlanSteps.InParallel([
                 facts.Zabbix.Count == 0 || facts.LeavesZabbixStopped ? null : WaitForZabbix.Plan(),
 
-                // 5. Start all services at each boot from now on, and clean up.
+                // 5. Start all services at each boot from now on, carry the later history over, and clean up.
                 .. facts.Units.Except(facts.LeavesZabbixStopped ? facts.Zabbix : [])
                     .GroupBy(service => service.Node, service => service.Unit)
                     .Select(units => EnableUnits.Plan("enable", units.Key, [.. units])),
                 .. facts.Members.Select(RemoveDropIn.Tidy),
                 .. facts.Layouts.Select(host => VerifyLayout.Plan(host.Node, host.Layout)),
-                .. FinalSteps.DeleteWorkFiles(target, backupNode),
             ]),
-            .. PlanSteps.InParallel(facts.Crons.Select(cron => cron.Start(run))),
+            !keepsHistory ? null : KeepHistory.Plan(target, postgres.User, set, []) with
+            {
+                IsDefault = !facts.Chosen.KeepHistory,
+                MayBeUnreadable = !facts.Chosen.KeepHistory,
+            },
+            .. PlanSteps.InParallel([
+                .. FinalSteps.DeleteWorkFiles(target, backupNode),
+                .. facts.Crons.Select(cron => cron.Start(run)),
+            ]),
             CommitTestMessage.Plan(servers, postgres, run),
         ];
         return [.. steps.OfType<DrPlanStep>()];

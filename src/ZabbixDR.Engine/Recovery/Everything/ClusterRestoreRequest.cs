@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Everything.Surviving;
+using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Examination;
@@ -69,6 +70,14 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool UpgradeSchema { get; init; }
 
+    /// <summary>Whether the rebuild is refused unless it can carry the history and trends over.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool KeepHistory { get; init; }
+
+    /// <summary>Whether the history and trends since the target are given up.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SkipHistory { get; init; }
+
     /// <summary>Whether all escalations and unsent alerts of the recovered data are held back.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HoldAlerts { get; init; }
@@ -126,6 +135,7 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
                 $"Start {If<WaitForPrimary>(plan, "Patroni") ?? "PostgreSQL"}{If<WaitForZabbix>(plan, " and Zabbix")}",
                 one => one.PointOfNoReturn),
             PlanPhase.From<TakeFullBackup>("Back up" + If<WaitForPrimary>(plan, ", and build the standbys")),
+            PlanPhase.From<KeepHistory>("Carry the history over"),
         ],
     };
 
@@ -146,8 +156,7 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
     internal override LeftData DataLeftOn(RunHistory history, string node, NodeRole role) =>
         new(history, LeftDataKind.HalfRebuilt);
 
-    internal override bool LeavesLaterValues(DrPlan plan) =>
-        plan.Observed.Any(fact => fact.Name == ClusterRestorePlan.LaterValues);
+    internal override bool LeavesLaterValues(DrPlan plan) => plan.First<KeepHistory>() is not null;
 
     internal override bool KeepsZabbixStopped(RunHistory history) => LeaveZabbixStopped;
 

@@ -39,7 +39,6 @@ internal static class PointInTimeResult
                 ? JsonSerializer.Deserialize<ZabbixHistoryRestore>(history, RunJson.Line)
                 : null,
             HistoryFailure = facts.GetValueOrDefault(PointInTimeFacts.HistoryFailure),
-            HasHistoryCrashedServer = facts.ContainsKey(PointInTimeFacts.HistoryCrash),
             Run = run,
             Id = run.Id,
             Runbook = run.Runbook,

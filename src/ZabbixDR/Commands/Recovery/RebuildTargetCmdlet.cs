@@ -48,6 +48,17 @@ public abstract class RebuildTargetCmdlet : RunCmdlet
     [Parameter(ValueFromPipeline = true), Deserialized(typeof(PgBackRestBackup)), ValidateNotNull]
     public PgBackRestBackup? InputObject { get; set; }
 
+    /// <summary>
+    /// Refuses the rebuild unless the host has old data from which it can copy the history and trends since the target.
+    /// Without this switch, they are copied wherever that is possible.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter KeepHistory { get; set; }
+
+    /// <summary>Gives up the history and trends since the target, and does not open the old data.</summary>
+    [Parameter]
+    public SwitchParameter SkipHistory { get; set; }
+
     /// <summary>Sends none of the escalations, unsent alerts and remote commands in the recovered data.</summary>
     [Parameter]
     public SwitchParameter HoldAlerts { get; set; }
@@ -85,6 +96,8 @@ public abstract class RebuildTargetCmdlet : RunCmdlet
             Immediate = Immediate || InputObject is not null,
             Set = BackupSet ?? InputObject?.Label,
             Repository = Repository ?? InputObject?.Repository,
+            KeepHistory = KeepHistory,
+            SkipHistory = SkipHistory,
             HoldAlerts = HoldAlerts,
             SuspendRetention = SuspendRetention,
             ResendAlerts = ResendAlerts,

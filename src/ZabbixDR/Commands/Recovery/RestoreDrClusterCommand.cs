@@ -23,7 +23,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// it. If the new hosts have a newer major version of Zabbix, the command refuses (ZabbixWouldUpgrade) unless you give
 /// -UpgradeSchema or -LeaveZabbixStopped.</para>
 /// <para>Data from the past is prepared as in Restore-PgPointInTime. No pending remote command runs, all sessions end,
-/// and retention that would delete recovered data is suspended. The result lists the logins to review.</para>
+/// and retention that would delete recovered data is suspended. The result lists the logins to review.
+/// If the old data has survived on the host, the history and trends since the target are copied from it.</para>
 /// <para>Each run has a journal, and holds the deployment's lock. If one is interrupted or fails, resume it with
 /// Resume-DrRun. If it was the first one, run this command again afterwards. Until the second run starts them, the
 /// services stay off, also after a reboot.</para>

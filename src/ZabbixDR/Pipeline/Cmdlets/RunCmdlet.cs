@@ -95,9 +95,9 @@ public abstract class RunCmdlet : ArchiveCmdlet
             WriteFailure(missing);
         }
 
-        if (result is PgPointInTimeRestore { HistoryFailure: not null } recovery)
+        if (HistoryErrors.After(plan, result) is { } notCarried)
         {
-            WriteFailure(HistoryErrors.HistoryNotCarried(recovery));
+            WriteFailure(notCarried);
         }
 
         // A script may collect the warnings for the next shift. It must not miss a task, such as keeping a fence.

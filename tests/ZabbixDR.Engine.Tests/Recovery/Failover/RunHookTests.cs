@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.Failover;
 using ZabbixDR.Engine.Recovery.Steps.Hooks;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;

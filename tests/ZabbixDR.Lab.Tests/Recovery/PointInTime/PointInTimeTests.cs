@@ -95,7 +95,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
         Assert.Equal(
             (Leader, result.KeptData, result.Run.Id, DrRunStatus.Succeeded, null),
             (kept.Node, kept.Path, kept.Run, kept.RunStatus, kept.Needed));
-        Assert.Contains(result.ToDo, text => text.EndsWith("| Restore-ZabbixHistory", StringComparison.Ordinal));
+        Assert.NotNull(result.History);
         Assert.True(kept.Size > 10 << 20, $"its size is {kept.Size}");
         Fixture.Session.Run("Get-PgKeptData | Remove-PgKeptData -Confirm:$false").Require();
         Assert.Empty(Fixture.Session.Run("Get-PgKeptData").Require().Output);

@@ -1,4 +1,7 @@
-using ZabbixDR.Engine.Recovery.Steps.Examination;
+using ZabbixDR.Engine.Recovery.PointInTime.Steps;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Runs.Plans;
+
 
 namespace ZabbixDR.Engine.Recovery.PointInTime.History;
 
@@ -7,18 +10,23 @@ public static class HistoryErrors
 {
     private const string Carrying = "Carrying history from the kept data";
 
-    /// <summary>The error for a recovery that has succeeded, but could not carry the history.</summary>
-    /// <param name="recovery">The recovery.</param>
-    /// <error>The recovery succeeded, but the history was not carried over. The old data is kept.</error>
-    public static DrException HistoryNotCarried(PgPointInTimeRestore recovery) => DrException.Of(
-        DrErrorKind.Remote,
-        recovery.Node,
-        Carrying,
-        recovery.HistoryFailure ?? "",
-        recovery.HasHistoryCrashedServer
-            ? $"The recovery itself succeeded. The missing history stays in {recovery.KeptData}."
-            : "The recovery itself succeeded. Fix the cause, then run: "
-                + $"Restore-ZabbixHistory {recovery.Node}:{recovery.KeptData} (with your -ExcludeItem, if any).");
+    /// <summary>The error for a recovery that has succeeded, but could not carry the history; else null.</summary>
+    /// <param name="plan">The plan.</param>
+    /// <param name="run">Its run.</param>
+    public static DrException? After(DrPlan plan, DrRun run) =>
+        plan.First<KeepHistory>() is KeepHistory step
+        && PointInTimeResult.FactsOf(run) is var facts
+        && facts.TryGetValue(PointInTimeFacts.HistoryFailure, out var failure)
+            ? HistoryNotCarried(step, failure, hasCrashed: facts.ContainsKey(PointInTimeFacts.HistoryCrash))
+            : null;
+
+    /// <error>-KeepHistory was given, but the host has no old data with later values.</error>
+    internal static DrException HistoryNotOnHost(string node) => DrException.Refusal(
+        DrErrorKind.Precondition,
+        node,
+        "Planning the rebuild",
+        "-KeepHistory needs old data of the same database that is newer than the target, and the host has none",
+        "Mount the old data volume, or rebuild without -KeepHistory.");
 
     /// <summary>Refuses a request whose options for the history contradict the others.</summary>
     internal static void RequireFitting(PointInTimeRequest request)
@@ -27,9 +35,6 @@ public static class HistoryErrors
         {
             case { KeepHistory: true, InPlace: true }:
                 throw KeepHistoryInPlace();
-            case { KeepHistory: true, SkipHistory: true }:
-                throw PreparationOptions.SwitchesContradict(
-                    nameof(request.KeepHistory), nameof(request.SkipHistory));
             case ({ SkipHistory: true } or { InPlace: true }) and { ExcludedItems.Count: > 0 }:
                 throw ExcludeItemAlone();
         }
@@ -42,6 +47,17 @@ public static class HistoryErrors
         "Planning the recovery",
         "-KeepHistory reads the old data, which -InPlace overwrites",
         "Use only one of them.");
+
+    /// <error>The recovery succeeded, but the history was not carried over. The old data is kept.</error>
+    private static DrException HistoryNotCarried(KeepHistory step, string failure, bool hasCrashed) => DrException.Of(
+        DrErrorKind.Remote,
+        step.Node,
+        Carrying,
+        failure,
+        hasCrashed
+            ? $"The recovery itself succeeded. The missing history stays in {step.Kept}."
+            : "The recovery itself succeeded. Fix the cause, then run: "
+                + $"Restore-ZabbixHistory {step.Node}:{step.Kept} (with your -ExcludeItem, if any).");
 
     /// <error>-ExcludeItem has no meaning if no history is carried over.</error>
     private static DrException ExcludeItemAlone() => DrException.Refusal(

@@ -133,7 +133,8 @@ internal sealed record ConfirmExchange : ExaminingStep
         var nothing = isBack ? [] : new[] { "found no table, host or template that comes back" };
         var after = last is { } commit ? $"{commit.UtcDateTime:u}" : "the target";
         var risks = data.Risks(chosen).Concat(data.Decide(chosen).Findings);
-        var keepsHistory = chosen.KeepHistory && (Request.KeepHistory || data.Note(chosen).WhyNoHistory is null);
+        var keepsHistory = data.Note(chosen) is { KeepHistory: true, HasNoLaterValues: false } noted
+            && (Request.KeepHistory || noted.WhyNoHistory is null);
         UserOption?[] options = [chosen.HoldAlerts ? null : s_hold, chosen.SuspendRetention ? null : s_suspend];
         return new UserQuestion(
             SafeText.Of($"Recovered to {target}. Nothing was stopped yet."),

@@ -72,7 +72,10 @@ internal sealed record KeepHistory : NodeStep
         var notes = await CutoverNotes.FileOf(Run).ReadAsync(Seen, cancellation).ConfigureAwait(false);
         if (notes is { HasNoLaterValues: true })
         {
-            _done = Done("the old data has none of Zabbix's tables", PointInTimeFacts.NoLaterValues, "true");
+            const string Why = "the old data has none of Zabbix's tables";
+            var lost = $"The history and trends since the target are lost: {Why}.";
+            messages?.Report(new OperationMessage(IsWarning: true, lost));
+            _done = Done(Why, PointInTimeFacts.NoLaterValues, "true");
             return;
         }
 

@@ -19,6 +19,8 @@ internal sealed record CutoverNotes(bool HoldAlerts, bool SuspendRetention) : IP
 
     public bool AllowRetention { get; init; }
 
+    public bool SkipHistory { get; init; }
+
     public TrustedPassword? TrustedPassword { get; init; }
 
     /// <summary>The other databases that the user has agreed to roll back.</summary>

@@ -3,6 +3,10 @@ namespace ZabbixDR.Engine.Recovery.Steps.Examination;
 /// <summary>The switches of each recovery that can take the data back in time.</summary>
 internal interface IPreparationOptions
 {
+    bool KeepHistory { get; }
+
+    bool SkipHistory { get; }
+
     bool HoldAlerts { get; }
 
     bool ResendAlerts { get; }
@@ -17,6 +21,8 @@ internal interface IPreparationOptions
 internal static class PreparationOptions
 {
     public static CmdletCall With(this CmdletCall call, IPreparationOptions options) => call
+        .With(nameof(options.KeepHistory), options.KeepHistory)
+        .With(nameof(options.SkipHistory), options.SkipHistory)
         .With(nameof(options.HoldAlerts), options.HoldAlerts)
         .With(nameof(options.ResendAlerts), options.ResendAlerts)
         .With(nameof(options.RestoreLogins), options.RestoreLogins)
@@ -27,6 +33,8 @@ internal static class PreparationOptions
         new(options.HoldAlerts, options.SuspendRetention)
         {
             GoesBack = goesBack,
+            KeepHistory = options.KeepHistory,
+            SkipHistory = options.SkipHistory,
             ResendAlerts = options.ResendAlerts,
             RestoreLogins = options.RestoreLogins,
             AllowRetention = options.AllowRetention,
@@ -37,6 +45,8 @@ internal static class PreparationOptions
     {
         switch (options)
         {
+            case { KeepHistory: true, SkipHistory: true }:
+                throw SwitchesContradict(nameof(options.KeepHistory), nameof(options.SkipHistory));
             case { HoldAlerts: true, ResendAlerts: true }:
                 throw SwitchesContradict(nameof(options.HoldAlerts), nameof(options.ResendAlerts));
             case { SuspendRetention: true, AllowRetention: true }:
@@ -45,7 +55,7 @@ internal static class PreparationOptions
     }
 
     /// <error>Two switches of a recovery demand opposite things.</error>
-    public static DrException SwitchesContradict(string one, string other) => DrException.Refusal(
+    private static DrException SwitchesContradict(string one, string other) => DrException.Refusal(
         DrErrorKind.InvalidInput,
         null,
         "Planning the recovery",

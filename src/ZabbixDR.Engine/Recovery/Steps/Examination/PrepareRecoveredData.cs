@@ -59,6 +59,11 @@ internal sealed record PrepareRecoveredData : PreparingStep
             var data = await ExamineAsync(notes, cancellation).ConfigureAwait(false);
             seen.AddRange(await DescribeAsync(data, notes, cancellation).ConfigureAwait(false));
             held = await DecideAsync(data, notes, cancellation).ConfigureAwait(false);
+            if (Chosen is not null && data.Note(notes).WhyNoHistory is { } why)
+            {
+                await CutoverNotes.FileOf(Server.Run)
+                    .WriteAsync(Changed, notes with { WhyNoHistory = why }, cancellation).ConfigureAwait(false);
+            }
 
             // The question may have waited for hours.
             traps = traps is null ? null : data.Now?.Zabbix.TrapPosition ?? traps;

@@ -83,7 +83,7 @@ internal sealed class RevokedLogins(ZabbixSurvey then, ZabbixSurvey now, uint? m
                 "Set a new one for each in Zabbix's list of users.")
             .With(
                 Findings.Listing("tokens.disabled", "revoked API tokens that stay disabled:", tokens.Select(Name)),
-                "To use one again, enable it in Zabbix's list of API tokens, and regenerate it.")
+                "To use one again, regenerate it in Zabbix's list of API tokens, and only then enable it.")
             .With(Findings.Listing("factors.removed", "users who must enroll for TOTP again:", factors.Select(Name)));
 
         static string Name(Secret secret) => secret.Name;

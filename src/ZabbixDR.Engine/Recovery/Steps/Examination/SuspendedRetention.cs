@@ -1,5 +1,4 @@
 using System.Text.Json;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Examination;
