@@ -38,7 +38,11 @@ internal sealed class FindRecoveryLoss(
         var repository = path.Set.Repository;
         var followed = windows.LastSpanOf(path)
             ?? Newest(repository, span => span.Window.Sets.Contains(path.Set.Label));
-        var own = Newest(repository, span => span.Window.Branch == PgTimelineBranch.Current) ?? followed;
+        var own = Newest(repository, span => span.Window.Branch == PgTimelineBranch.Current)
+            ?? Newest(
+                repository,
+                span => span.Window.Branch == PgTimelineBranch.Unknown && span.Window.Timeline == primary?.Timeline)
+            ?? followed;
         if (followed is null || own is null)
         {
             return new(Unknown, target.AsTime);
@@ -52,9 +56,10 @@ internal sealed class FindRecoveryLoss(
             {
                 { } hole => $"{windows.LostAtGap(own.Window)}: {windows.Read.DescribeGap(hole)}",
                 null when primary is null => $"{after} and not archived",
-                null when own.Window.Branch == PgTimelineBranch.Stray =>
-                    $"what {primary.Node.Name} has committed since the two timelines parted. On the other one, {after} "
-                    + "and not archived",
+                null when own.Window.Branch is PgTimelineBranch.Stray or PgTimelineBranch.Unknown
+                    && own.Window.Timeline != primary.Timeline =>
+                    $"what the primary has committed on timeline {primary.Timeline}. On timeline "
+                    + $"{own.Window.Timeline}, {after} and not archived",
                 null => "nothing: the primary archives all its WAL before it is stopped",
             });
         }

@@ -21,14 +21,14 @@ public sealed class RecoveryLossTests
         Assert.InRange(cluster.Searched.Count, 1, mostSearched);
     }
 
-    [Fact]
-    public async Task A_primary_whose_timeline_is_not_in_the_archive_loses_its_commits_to_another_timeline()
+    [Theory]
+    [InlineData(1, "all that was committed since 2026-03-14 12:06")]
+    [InlineData(3, "what the primary has committed on timeline 3. On timeline 2, ")]
+    public async Task A_replaced_primary_loses_its_commits_to_the_timeline_in_service(int timeline, string loss)
     {
-        var cluster = new ArchivedCluster().Write(1, 1, 1, 5).Set("F", 1, 2, 2)
-            .Fork(1, 5, 2).Write(2, 5, 10, 3).Leads(3, 7);
+        var cluster = new ArchivedCluster().Write(1, 1, 1, 7).Set("F", 1, 2, 2)
+            .Fork(1, 5, 2).Write(2, 5, 10, 3).Set("G", 2, 6, 11).InService(2).Leads(timeline, 8);
 
-        Assert.Matches(
-            "^what .* has committed since the two timelines parted",
-            await cluster.LossAsync(RecoveryTarget.Latest, 2, now: 20));
+        Assert.StartsWith(loss, await cluster.LossAsync(RecoveryTarget.Latest, 2, now: 20));
     }
 }
