@@ -211,7 +211,8 @@ public static class JudgeScenario
             Cause = Causes.OfAll(state, NodeRole.Postgres),
             Decision = "Bring a standby back, or accept commits without one.",
             Next = remedy,
-            Note = "From then on, new commits are lost if the primary is lost before a standby is back.",
+            Note = "From then on, new commits are lost if the primary is lost before a standby is back."
+                + (remedy == NextCommand.AcceptCommits ? " Then turn the strict mode on again." : ""),
         };
     }
 

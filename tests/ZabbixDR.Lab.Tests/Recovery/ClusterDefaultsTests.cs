@@ -20,6 +20,11 @@ public sealed class ClusterDefaultsTests(LabFixture fixture) : RecoveryChain(fix
                 await Lab.ReplaceAsync(site);
             }
         });
+
+        foreach (var host in Lab.Plan.WithRole(LabPlan.PostgresRole))
+        {
+            Assert.Equal("", (await Lab.ExecCheckedAsync(host.Name, "find", "/etc", "-name", ".zabbixdr-2*")).Output);
+        }
     }
 
     [Fact]

@@ -8,13 +8,17 @@ shift 2
 make_folder "$target" root 700
 
 # The first tar file of a folder is the complete one, also if its removal was interrupted.
+# The restore may have given the folder above to another account. So a work folder is entered first, and then judged.
 collect() {
     file=$target/$(printf %s "${1#/}" | tr / _).tar
+    cd -P -- "$1" && [ "${PWD##*/}" = "${1##*/}" ] || return
+    user=$(stat -c %u .) inside=$1
+    [ "$user" != 0 ] || inside=.
     if [ ! -e "$file" ]; then
-        as_owner "$1" tar --create --file=- --directory="$1" --acls --xattrs . >"$file.new" || return
+        as_user "$user" tar --create --file=- --directory="$inside" --acls --xattrs . >"$file.new" || return
         rename "$file.new" "$file" || return
     fi
-    remove "$1"
+    as_user "$user" find "$inside" -mindepth 1 -delete && cd / && as_owner "${1%/*}" rmdir -- "$1"
 }
 
 for base; do

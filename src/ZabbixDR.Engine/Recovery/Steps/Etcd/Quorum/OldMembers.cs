@@ -39,7 +39,8 @@ internal static class OldMembers
     {
         var reason = node.Obstacle is null ? "" : $" ({node.Obstacle})";
         return node.Answers
-            ? $"left out of etcd{reason}, and blocked from starting. Run Repair-EtcdQuorum when it can rejoin."
+            ? $"left out of etcd{reason}, and blocked from starting. Run Repair-EtcdQuorum when it can rejoin, or "
+                + "Restore-DrSite if it is a new host."
             : "left out of etcd. Two old members must never run together: start one host at a time, and stop its "
                 + "etcd. Then run Repair-EtcdQuorum, which moves the old data aside.";
     }
