@@ -162,9 +162,10 @@ public sealed class InstallPgBackRestConfiguration
     /// <summary>Has pgBackRest read the repositories with the new file. A new host can read them only now.</summary>
     /// <param name="permit">The user's consent.</param>
     /// <param name="force">
-    /// Whether to accept a repository that cannot be reached now, and that pgBackRest will delete kept backups.
+    /// Whether to accept a repository that cannot be reached now.
     /// A repository that the new configuration does not open is refused all the same.
     /// </param>
+    /// <param name="acceptsLoss">Whether to accept that pgBackRest will delete kept backups.</param>
     /// <param name="timeLimit">The longest time for reading the repositories.</param>
     /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
@@ -172,7 +173,7 @@ public sealed class InstallPgBackRestConfiguration
     /// those of <see cref="NodeFiles"/>.
     /// </exception>
     public async Task<ConfigurationTrial> TryAsync(
-        ChangePermit permit, bool force, TimeSpan timeLimit, CancellationToken cancellation)
+        ChangePermit permit, bool force, bool acceptsLoss, TimeSpan timeLimit, CancellationToken cancellation)
     {
         var changing = await _deployment.Nodes.ChangingAsync(Node, permit, cancellation).ConfigureAwait(false);
         var node = await SharedNode.OfAsync(changing, cancellation, permit.Command).ConfigureAwait(false);
@@ -189,7 +190,7 @@ public sealed class InstallPgBackRestConfiguration
             let sets = tried.Where(one => one.Number == repository.Number).SelectMany(one => one.Sets)
             select new RetentionChange(
                 repository, Guard.Of(repository), (unread is null ? [.. sets] : null, unread), Clock.Now)).ToList();
-        if (!force && retentions.Find(one => one.KeptLoss is not null) is { } unguarded)
+        if (!acceptsLoss && retentions.Find(one => one.KeptLoss is not null) is { } unguarded)
         {
             throw KeepErrors.KeptBackupsUnguarded(Node.Name, unguarded.KeptLoss!);
         }

@@ -61,7 +61,10 @@ public sealed class SingleServerRetentionTests(LabFixture fixture) : SingleServe
         Run($"{Unattended} Install-PgBackRestConfiguration -Merge; Invoke-PgBackRestBackup Diff");
         Refuse($"{Unattended} Install-DrSchedule {Host}", "BackupLossUnconfirmed", sets[0]);
         Assert.Empty(sets.Except(Labels()));
+        Run($"Protect-PgBackRestBackup {sets[0]}");
         ChangeTopology(text => text.Replace("    keep: true\n", ""));
+        Refuse("Install-PgBackRestConfiguration -Merge -Force", "KeptBackupsUnguarded", sets[0], "-AcceptLoss");
+        Run($"Install-PgBackRestConfiguration -Merge -AcceptLoss -WhatIf; Unprotect-PgBackRestBackup {sets[0]}");
     }
 
     private async Task AddWeeklyToMonthlyBackupsAsync()

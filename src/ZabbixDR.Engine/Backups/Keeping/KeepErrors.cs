@@ -90,7 +90,7 @@ internal static class KeepErrors
         "Writing pgBackRest's configuration",
         loss,
         "If the topology file is out of date, add keep, weekly, monthly or yearly to its retention again. "
-        + "If these backups are no longer needed, add -Force.");
+        + "If these backups are no longer needed, add -AcceptLoss.");
 
     /// <error>A backup set that has page errors or lacks files cannot be protected.</error>
     public static DrException ProtectedBackupDamaged(PgBackRestBackup set) => DrException.Of(

@@ -28,7 +28,7 @@ namespace ZabbixDR.Commands.Backups;
 /// <para>If a repository's retention has keep, weekly, monthly or yearly, the file gets an unlimited retention, because
 /// pgBackRest would delete kept backups. The repository records the retention instead, so that an outdated topology
 /// expires nothing. If you remove these keys again, a warning lists the kept backups that pgBackRest will delete, and
-/// the command needs -Force.</para>
+/// the command needs -AcceptLoss.</para>
 /// <para>A copy of the old file stays beside the new one. The new file belongs to the database user and has mode 0640.
 /// A second run changes nothing.</para>
 /// <para>Repository hosts come first, because the other nodes reach the repository through them. They connect with
@@ -66,12 +66,17 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
     public SwitchParameter Merge { get; set; }
 
     /// <summary>
-    /// Writes the file even if a repository cannot be reached for the test (RepositoryUnproven), or if pgBackRest will
-    /// then delete kept backups (KeptBackupsUnguarded). A repository that cannot be opened with its passphrase is still
-    /// refused. It also turns keeping off without a prompt.
+    /// Writes the file even if a repository cannot be reached for the test (RepositoryUnproven). A repository that
+    /// cannot be opened with its passphrase is still refused.
     /// </summary>
     [Parameter]
     public SwitchParameter Force { get; set; }
+
+    /// <summary>
+    /// Turns keeping off without a prompt, even if pgBackRest will then delete kept backups (KeptBackupsUnguarded).
+    /// </summary>
+    [Parameter]
+    public SwitchParameter AcceptLoss { get; set; }
 
     /// <summary>
     /// Maximum time for one pgBackRest query, such as 30s; up to 49d. Default: 1 minute. An object store that does not
@@ -93,7 +98,7 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
         // A script may move an empty repository on purpose. A warning would end it if it stops at warnings.
         files.Notices.ToList().ForEach(notice => Say(notice));
         var goesOn = ConfirmLosses(files.Abandoned, "Writing pgBackRest's configuration", Command)
-            && await SettleRetentionsAsync(files, trial: null, Force, Command, cancellation);
+            && await SettleRetentionsAsync(files, trial: null, AcceptLoss, Command, cancellation);
         foreach (var (install, failure) in files.Files.TakeWhile(_ => goesOn))
         {
             try
@@ -118,8 +123,8 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
         }
         else if (AskToChange($"{install.Node.Name}:{install.Path}", action) is { } permit)
         {
-            var trial = await install.TryAsync(permit, Force, Timeout, cancellation);
-            if (!await SettleRetentionsAsync(files, trial, Force, Command, cancellation))
+            var trial = await install.TryAsync(permit, Force, AcceptLoss, Timeout, cancellation);
+            if (!await SettleRetentionsAsync(files, trial, AcceptLoss, Command, cancellation))
             {
                 return false;
             }

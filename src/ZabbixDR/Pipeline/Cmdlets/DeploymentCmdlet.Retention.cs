@@ -33,22 +33,23 @@ public abstract partial class DeploymentCmdlet
     /// <summary>Asks for the retentions of new configuration files. False if the user declines one.</summary>
     /// <param name="files">The files.</param>
     /// <param name="trial">What one of them has read; null for what is known before.</param>
-    /// <param name="force">True to turn keeping off without a prompt.</param>
+    /// <param name="acceptsLoss">True to turn keeping off without a prompt.</param>
     /// <param name="command">The command that writes the files.</param>
     /// <param name="cancellation">Ends the wait.</param>
     private protected async Task<bool> SettleRetentionsAsync(
-        NewConfigurations files, ConfigurationTrial? trial, bool force, string command, CancellationToken cancellation)
+        NewConfigurations files, ConfigurationTrial? trial, bool acceptsLoss, string command,
+        CancellationToken cancellation)
     {
         foreach (var change in trial is null ? files.Retentions : files.Unsettled(trial))
         {
-            if (change.KeptLoss is { } loss && !force)
+            if (change.KeptLoss is { } loss && !acceptsLoss)
             {
-                WriteWarning($"This needs -Force: {loss}.");
+                WriteWarning($"This needs -AcceptLoss: {loss}.");
                 continue;
             }
 
             // A script that has always run without -Confirm must not fail. Nor may it give up backups.
-            var isForced = force && change.EndsKeeping;
+            var isForced = acceptsLoss && change.EndsKeeping;
             var keepsLonger = change.Shortens && !isForced && IsUnattended();
             files.Settle(change, keepsLonger);
             if (keepsLonger)
