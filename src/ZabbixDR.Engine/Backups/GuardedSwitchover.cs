@@ -184,5 +184,6 @@ public sealed class GuardedSwitchover
         tried,
         "the primary does not archive its WAL, and would wait for archiving when it stops",
         "Find the cause with Debug-DrDeployment. Or run Invoke-PatroniSwitchover -AcceptWalGap, and then take a full "
-            + "backup: the archive will lack the waiting WAL.");
+            + "backup: the archive will lack the waiting WAL.")
+        .Advising(RepairCmdlets.Switchover);
 }

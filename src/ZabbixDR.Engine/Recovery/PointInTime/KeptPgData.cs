@@ -150,7 +150,7 @@ public static class KeptPgData
         path.EndsWith($".before-{run}", StringComparison.Ordinal)
         && (history is null || (history.Plan.Request is RecoveryRequest request
             && request.LeavesLaterValues(history.Plan)
-            && !PointInTimeResult.FactsOf(history.Describe()).Keys
+            && !PointInTimeFacts.Of(history.Describe()).Keys
                 .Any(fact => fact is PointInTimeFacts.History or PointInTimeFacts.NoLaterValues)));
 
     // carry-history.sh writes this file.

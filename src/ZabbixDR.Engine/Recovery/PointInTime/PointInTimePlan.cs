@@ -2,7 +2,6 @@ using System.Globalization;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
-using ZabbixDR.Engine.Recovery.PointInTime.History;
 using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -196,7 +195,7 @@ public static class PointInTimePlan
 
     private static void RequireValid(DeploymentSession deployment, PointInTimeRequest request)
     {
-        HistoryErrors.RequireFitting(request);
+        request.RequireFittingHistory();
         request.RequireConsistent();
         _ = (deployment.Postgres, deployment.PgBackRest);
         if (request.Target.AsTime > Clock.Now)

@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Files;
+using ZabbixDR.Engine.Recovery.Steps.History;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -139,6 +140,21 @@ public sealed record PointInTimeRequest(
     internal override bool LeavesLaterValues(DrPlan plan) => !SkipHistory
         && (Target.Kind != RecoveryTargetKind.Latest || plan.First<KeepHistory>() is not null || StopAtWalGap)
         && !plan.Steps.Any(step => step is MoveDataAside { HasNoData: true });
+
+    internal override string? SetOf(DrPlan plan) =>
+        plan.Steps.OfType<VerifyTargetReachable>().FirstOrDefault()?.Request.Set;
+
+    /// <summary>Refuses options for the history that contradict the others.</summary>
+    internal void RequireFittingHistory()
+    {
+        switch (this)
+        {
+            case { KeepHistory: true, InPlace: true }:
+                throw HistoryErrors.KeepHistoryInPlace();
+            case ({ SkipHistory: true } or { InPlace: true }) and { ExcludedItems.Count: > 0 }:
+                throw HistoryErrors.ExcludeItemAlone();
+        }
+    }
 
     internal override bool CanDropNodes(RunHistory history) => new InterruptedRecovery(history).CanDropNodes;
 

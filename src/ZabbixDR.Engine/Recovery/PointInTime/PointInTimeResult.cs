@@ -17,7 +17,7 @@ internal static class PointInTimeResult
     /// <param name="run">The run of the plan, which has succeeded.</param>
     public static PgPointInTimeRestore Of(PointInTimeRequest request, DrPlan plan, DrRun run)
     {
-        var facts = FactsOf(run);
+        var facts = PointInTimeFacts.Of(run);
         var checks = facts.Where(fact => fact.Key.StartsWith(PointInTimeFacts.Check, StringComparison.Ordinal));
         return new PgPointInTimeRestore
         {
@@ -25,7 +25,7 @@ internal static class PointInTimeResult
                 ? new RecoveryTarget(RecoveryTargetKind.Time, later, IsExclusive: false)
                 : request.Target,
             Stop = facts.GetValueOrDefault(PointInTimeFacts.Stop, ""),
-            ReachedTime = Time(facts.GetValueOrDefault(PointInTimeFacts.ReachedTime)),
+            ReachedTime = PointInTimeFacts.Time(facts.GetValueOrDefault(PointInTimeFacts.ReachedTime)),
             ReachedLsn = facts.TryGetValue(PointInTimeFacts.ReachedLsn, out var lsn) ? PgLsn.Parse(lsn) : null,
             Node = plan.Step<RestoreBackupSet>().Node!,
             Set = request.Set ?? plan.Step<VerifyTargetReachable>().Request.Set!,
@@ -57,19 +57,5 @@ internal static class PointInTimeResult
             Steps = run.Steps,
             FoundAt = run.FoundAt,
         };
-    }
-
-    /// <summary>The facts of all steps. A later step may record a newer value.</summary>
-    public static Dictionary<string, string> FactsOf(DrRun run) => run.Steps.SelectMany(step => step.Facts)
-        .GroupBy(fact => fact.Key, StringComparer.Ordinal)
-        .ToDictionary(fact => fact.Key, fact => fact.Last().Value, StringComparer.Ordinal);
-
-    /// <summary>Reads a fact that is a time.</summary>
-    public static DateTimeOffset? Time(string? text)
-    {
-        const DateTimeStyles Utc = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
-
-        // The journal of an earlier version may have it in the cluster's DateStyle.
-        return text is [_, _, _, _, '-', ..] ? DateTimeOffset.Parse(text, CultureInfo.InvariantCulture, Utc) : null;
     }
 }

@@ -42,6 +42,9 @@ public abstract record RecoveryRequest : DrPlanRequest
     /// <summary>Whether the data that the run keeps has history and trends that the user has not given up.</summary>
     internal virtual bool LeavesLaterValues(DrPlan plan) => false;
 
+    /// <summary>The label of the backup set that the plan restores; null if it is not known.</summary>
+    internal virtual string? SetOf(DrPlan plan) => null;
+
     /// <summary>Whether the rest of a run can do its job if the steps of its dropped nodes are skipped.</summary>
     internal virtual bool CanDropNodes(RunHistory history) => false;
 

@@ -1,7 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine.Recovery.PointInTime;
-using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
@@ -127,7 +126,7 @@ namespace ZabbixDR.Commands.Recovery;
     VerbsData.Restore, "PgPointInTime",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = "Time")]
 [OutputType(typeof(PgPointInTimeRestore))]
-public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
+public sealed class RestorePgPointInTimeCommand : PreparingRecoveryCmdlet
 {
     /// <summary>
     /// Node to recover on. Default: the server that accepts writes, or the only one that is not fenced. This server is
@@ -168,35 +167,6 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     public SwitchParameter InPlace { get; set; }
 
     /// <summary>
-    /// Sends none of the escalations, unsent alerts and remote commands in the recovered data, and does not re-read
-    /// SNMP traps. Its open problems stay open, without further messages. New problems alert as usual.
-    /// </summary>
-    [Parameter]
-    public SwitchParameter HoldAlerts { get; set; }
-
-    /// <summary>
-    /// Turns off what could delete the recovered data: the retention of pg_partman and TimescaleDB, the jobs of
-    /// pg_cron, and Zabbix's housekeeper. Default: only what would delete some of it. ToDo says how to resume each.
-    /// </summary>
-    [Parameter]
-    public SwitchParameter SuspendRetention { get; set; }
-
-    /// <summary>
-    /// Lets Zabbix carry out all escalations, alerts and remote commands that were pending at the target, even if it
-    /// has carried them out since.
-    /// </summary>
-    [Parameter]
-    public SwitchParameter ResendAlerts { get; set; }
-
-    /// <summary>Lets all sessions, tokens, users and passwords of the target work again, even revoked ones.</summary>
-    [Parameter]
-    public SwitchParameter RestoreLogins { get; set; }
-
-    /// <summary>Leaves the housekeeper and the retention jobs on, even if they delete recovered data.</summary>
-    [Parameter]
-    public SwitchParameter AllowRetention { get; set; }
-
-    /// <summary>
     /// Password with which the last super admin logs in if otherwise none could: the Current one, or the Recovered one
     /// of the target. Default: you are asked, and a run with -Confirm:$false stops before the cutover.
     /// </summary>
@@ -207,23 +177,12 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     [Parameter, ValidateNotNullOrEmpty]
     public string[]? RollBackDatabase { get; set; }
 
-    /// <summary>Gives up the history and trends since the target, for example because they are wrong.</summary>
-    [Parameter]
-    public SwitchParameter SkipHistory { get; set; }
-
     /// <summary>
     /// Does not start the Zabbix servers afterwards. Use it for data of another Zabbix version: install that version,
     /// and start them yourself. Until then, a reboot does not start a server of another version than the data.
     /// </summary>
     [Parameter]
     public SwitchParameter LeaveZabbixStopped { get; set; }
-
-    /// <summary>
-    /// Refuses the recovery if it cannot copy the history and trends from the old data, as with -InPlace. Without this
-    /// switch, they are copied wherever that is possible.
-    /// </summary>
-    [Parameter]
-    public SwitchParameter KeepHistory { get; set; }
 
     /// <summary>Items whose history is not copied, as /HOST/KEY. An asterisk matches any text.</summary>
     [Parameter, ValidateNotNullOrEmpty, Form(TextForm.ZabbixItem)]
@@ -261,21 +220,14 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
             StopFirst = StopFirst,
             StopAtWalGap = StopAtWalGap,
             InPlace = InPlace,
-            HoldAlerts = HoldAlerts,
-            SuspendRetention = SuspendRetention,
-            ResendAlerts = ResendAlerts,
-            RestoreLogins = RestoreLogins,
-            AllowRetention = AllowRetention,
             TrustedPassword = TrustedPassword,
             RolledBackDatabases = RollBackDatabase,
-            SkipHistory = SkipHistory,
             LeaveZabbixStopped = LeaveZabbixStopped,
-            KeepHistory = KeepHistory,
             ExcludedItems = ExcludeItem,
             AcceptStandbyRebuild = AcceptStandbyRebuild,
             AcceptDamage = AcceptDamage,
         };
-        var plan = await PointInTimePlan.MakeAsync(Deployment, request, cancellation);
+        var plan = await PointInTimePlan.MakeAsync(Deployment, WithPreparation(request), cancellation);
         await LostSlots.WarnAsync(Deployment, plan, Messages(), cancellation);
         await RunPlanAsync(plan, details: null, cancellation);
     }

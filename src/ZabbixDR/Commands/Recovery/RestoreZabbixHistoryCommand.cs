@@ -1,7 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine.Recovery.PointInTime;
-using ZabbixDR.Engine.Recovery.PointInTime.History;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;

@@ -1,7 +1,7 @@
 using ZabbixDR.Engine;
 using ZabbixDR.Engine.Recovery;
-using ZabbixDR.Engine.Recovery.PointInTime.History;
 using ZabbixDR.Engine.Recovery.Steps.Examination;
+using ZabbixDR.Engine.Recovery.Steps.History;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Approval;
 using ZabbixDR.Engine.Runs.Plans;

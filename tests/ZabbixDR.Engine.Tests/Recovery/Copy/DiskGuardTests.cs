@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Recovery.Copy.Space;
-using ZabbixDR.Engine.Recovery.PointInTime.History;
+using ZabbixDR.Engine.Recovery.Steps.History;
 using ZabbixDR.Engine.Tests.PgBackRest;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 using ZabbixDR.Engine.Zabbix;

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ZabbixDR.Engine.Recovery.PointInTime;
-using ZabbixDR.Engine.Recovery.PointInTime.History;
+using ZabbixDR.Engine.Recovery.Steps.Examination;
+using ZabbixDR.Engine.Recovery.Steps.History;
 
 namespace ZabbixDR.Engine.Tests.Recovery.PointInTime;
 
@@ -18,7 +19,11 @@ public sealed class HistoryTests
         Assert.Equal("SwitchesContradict", Refusal(s_request with { KeepHistory = true, SkipHistory = true }));
 
         static string Refusal(PointInTimeRequest request) =>
-            Assert.Throws<DrException>(() => HistoryErrors.RequireFitting(request)).Id;
+            Assert.Throws<DrException>(() =>
+            {
+                request.RequireFittingHistory();
+                request.RequireConsistent();
+            }).Id;
     }
 
     [Fact]

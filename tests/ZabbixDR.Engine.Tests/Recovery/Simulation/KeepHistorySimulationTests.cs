@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Recovery.PointInTime.Steps;
+using ZabbixDR.Engine.Recovery.Steps.History;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 /// <summary>The names of the facts that the steps of a point-in-time recovery record for its result.</summary>
@@ -35,4 +37,18 @@ internal static class PointInTimeFacts
 
     /// <summary>The label of the full backup at the end.</summary>
     public const string Backup = "backup";
+
+    /// <summary>The facts of all steps. A later step may record a newer value.</summary>
+    public static Dictionary<string, string> Of(DrRun run) => run.Steps.SelectMany(step => step.Facts)
+        .GroupBy(fact => fact.Key, StringComparer.Ordinal)
+        .ToDictionary(fact => fact.Key, fact => fact.Last().Value, StringComparer.Ordinal);
+
+    /// <summary>Reads a fact that is a time.</summary>
+    public static DateTimeOffset? Time(string? text)
+    {
+        const DateTimeStyles Utc = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
+
+        // The journal of an earlier version may have it in the cluster's DateStyle.
+        return text is [_, _, _, _, '-', ..] ? DateTimeOffset.Parse(text, CultureInfo.InvariantCulture, Utc) : null;
+    }
 }

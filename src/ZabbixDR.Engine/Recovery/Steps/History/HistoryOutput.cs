@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using ZabbixDR.Engine.Runs;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.History;
+namespace ZabbixDR.Engine.Recovery.Steps.History;
 
 /// <summary>Reads the lines of carry-history.sql, and tells the user what they say.</summary>
 /// <param name="messages">Receives the progress and warnings.</param>

@@ -8,7 +8,7 @@ using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Copy.Space;
 using ZabbixDR.Engine.Zabbix;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.History;
+namespace ZabbixDR.Engine.Recovery.Steps.History;
 
 /// <summary>
 /// The scripts that carry history on the node. Read Scripts/carry-history.sql first: it is the procedure. No row passes

@@ -1,9 +1,8 @@
-using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs.Plans;
 
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.History;
+namespace ZabbixDR.Engine.Recovery.Steps.History;
 
 /// <summary>The errors of carrying history over a recovery.</summary>
 public static class HistoryErrors
@@ -15,7 +14,7 @@ public static class HistoryErrors
     /// <param name="run">Its run.</param>
     public static DrException? After(DrPlan plan, DrRun run) =>
         plan.First<KeepHistory>() is KeepHistory step
-        && PointInTimeResult.FactsOf(run) is var facts
+        && PointInTimeFacts.Of(run) is var facts
         && facts.TryGetValue(PointInTimeFacts.HistoryFailure, out var failure)
             ? HistoryNotCarried(step, failure, hasCrashed: facts.ContainsKey(PointInTimeFacts.HistoryCrash))
             : null;
@@ -28,20 +27,8 @@ public static class HistoryErrors
         "-KeepHistory needs old data of the same database that is newer than the target, and the host has none",
         "Mount the old data volume, or rebuild without -KeepHistory.");
 
-    /// <summary>Refuses a request whose options for the history contradict the others.</summary>
-    internal static void RequireFitting(PointInTimeRequest request)
-    {
-        switch (request)
-        {
-            case { KeepHistory: true, InPlace: true }:
-                throw KeepHistoryInPlace();
-            case ({ SkipHistory: true } or { InPlace: true }) and { ExcludedItems.Count: > 0 }:
-                throw ExcludeItemAlone();
-        }
-    }
-
     /// <error>-KeepHistory needs the old data, which -InPlace overwrites.</error>
-    private static DrException KeepHistoryInPlace() => DrException.Refusal(
+    internal static DrException KeepHistoryInPlace() => DrException.Refusal(
         DrErrorKind.InvalidInput,
         null,
         "Planning the recovery",
@@ -60,7 +47,7 @@ public static class HistoryErrors
                 + $"Restore-ZabbixHistory {step.Node}:{step.Kept} (with your -ExcludeItem, if any).");
 
     /// <error>-ExcludeItem has no meaning if no history is carried over.</error>
-    private static DrException ExcludeItemAlone() => DrException.Refusal(
+    internal static DrException ExcludeItemAlone() => DrException.Refusal(
         DrErrorKind.InvalidInput,
         null,
         "Planning the recovery",

@@ -1,11 +1,12 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy.Space;
+using ZabbixDR.Engine.Recovery.Steps.History;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Zabbix;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.History;
+namespace ZabbixDR.Engine.Recovery.PointInTime;
 
 /// <summary>Carries history from the data that an earlier recovery kept. No run is needed for it.</summary>
 public sealed class RestoreHistory

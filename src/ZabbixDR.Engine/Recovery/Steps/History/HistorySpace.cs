@@ -1,7 +1,7 @@
 using ZabbixDR.Engine.Recovery.Copy.Space;
 using ZabbixDR.Engine.Zabbix;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.History;
+namespace ZabbixDR.Engine.Recovery.Steps.History;
 
 /// <summary>Checks the disk space for the script, and compresses the chunks that it has completed.</summary>
 /// <param name="tables">The tables of values.</param>

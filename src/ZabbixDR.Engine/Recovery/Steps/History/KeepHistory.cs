@@ -1,14 +1,13 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Recovery.PointInTime.History;
 using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Prerequisites;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
+namespace ZabbixDR.Engine.Recovery.Steps.History;
 
 /// <summary>
 /// Carries history and trends from the old data into the recovered database. If that fails, the run still ends: the old

@@ -13,7 +13,7 @@ using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.History;
+namespace ZabbixDR.Engine.Recovery.Steps.History;
 
 /// <summary>
 /// Carries history and trends from kept data into the database in use, while Zabbix runs. It keeps no record of what it

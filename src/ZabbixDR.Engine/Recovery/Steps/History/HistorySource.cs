@@ -1,10 +1,10 @@
 using System.Globalization;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Plans;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.History;
+namespace ZabbixDR.Engine.Recovery.Steps.History;
 
 /// <summary>The kept data from which history is carried, and which of its values are meant.</summary>
 /// <param name="Node">The node.</param>
@@ -32,9 +32,9 @@ internal sealed record HistorySource(string Node, string Path, string Run, DateT
             return null;
         }
 
-        var reached = PointInTimeResult.FactsOf(history.Describe()).GetValueOrDefault(PointInTimeFacts.ReachedTime);
-        var set = history.Plan.Steps.OfType<VerifyTargetReachable>().FirstOrDefault()?.Request.Set;
-        return PointInTimeResult.Time(reached) ?? (set is null ? null : EarliestStartOf(set));
+        var reached = PointInTimeFacts.Of(history.Describe()).GetValueOrDefault(PointInTimeFacts.ReachedTime);
+        var set = (history.Plan.Request as RecoveryRequest)?.SetOf(history.Plan);
+        return PointInTimeFacts.Time(reached) ?? (set is null ? null : EarliestStartOf(set));
     }
 
     /// <summary>For a recovery that replayed no commit. A label has the time of its host's zone.</summary>
