@@ -170,11 +170,13 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
 
         async Task ReadAsync(INodeProcess process, CancellationToken stop)
         {
-            using var lines = new LineStream(line =>
-            {
-                given++;
-                onLine(line);
-            });
+            using var lines = new LineStream(
+                line =>
+                {
+                    given++;
+                    onLine(line);
+                },
+                () => NodeErrors.OutputTooLarge(Name, command, OutputLimit));
             await process.Output.CopyToAsync(lines, stop).ConfigureAwait(false);
             lines.End();
         }

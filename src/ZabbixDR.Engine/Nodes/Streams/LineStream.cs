@@ -4,14 +4,12 @@ namespace ZabbixDR.Engine.Nodes.Streams;
 
 /// <summary>
 /// Passes on each line as soon as it is complete. Only <see cref="End"/> passes on text after the last line end.
-/// Of a very long line only the beginning is kept: a node must not fill this machine's memory.
+/// A line is never cut. One beyond the limit is an error, because a node must not fill this machine's memory.
 /// </summary>
 /// <param name="onLine">Receives a line without its line end.</param>
-internal sealed class LineStream(Action<string> onLine) : WriteOnlyStream
+/// <param name="tooLong">Makes the error for a line of more than <see cref="Node.OutputLimit"/> bytes.</param>
+internal sealed class LineStream(Action<string> onLine, Func<Exception>? tooLong = null) : WriteOnlyStream
 {
-    /// <summary>The number of bytes that are kept of a line.</summary>
-    internal const int Longest = 64 * 1024;
-
     private readonly MemoryStream _open = new();
 
     public override void Write(ReadOnlySpan<byte> buffer)
@@ -51,8 +49,15 @@ internal sealed class LineStream(Action<string> onLine) : WriteOnlyStream
         base.Dispose(disposing);
     }
 
-    private void Keep(ReadOnlySpan<byte> part) =>
-        _open.Write(part[..Math.Min(part.Length, Longest - (int)_open.Length)]);
+    private void Keep(ReadOnlySpan<byte> part)
+    {
+        if (_open.Length + part.Length > Node.OutputLimit)
+        {
+            throw tooLong?.Invoke() ?? new InvalidDataException("A line of the output does not end.");
+        }
+
+        _open.Write(part);
+    }
 
     private void PassOn()
     {

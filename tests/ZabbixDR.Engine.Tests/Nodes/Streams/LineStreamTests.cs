@@ -1,4 +1,5 @@
 using System.Text;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Streams;
 
 namespace ZabbixDR.Engine.Tests.Nodes.Streams;
@@ -6,7 +7,7 @@ namespace ZabbixDR.Engine.Tests.Nodes.Streams;
 public sealed class LineStreamTests
 {
     [Fact]
-    public void Of_a_line_that_does_not_end_the_beginning_is_kept_and_the_next_is_whole()
+    public void A_long_line_is_passed_on_whole()
     {
         var lines = new List<string>();
         using var stream = new LineStream(lines.Add);
@@ -17,10 +18,19 @@ public sealed class LineStreamTests
         }
 
         stream.Write("\nsecond\r\nthird"u8);
-        Assert.Equal([LineStream.Longest, 6], lines.Select(line => line.Length));
+        Assert.Equal([1_000_000, 6], lines.Select(line => line.Length));
 
         stream.End();
         stream.End();
         Assert.Equal(["second", "third"], lines[1..]);
+    }
+
+    [Fact]
+    public void A_line_beyond_the_limit_is_an_error()
+    {
+        using var stream = new LineStream(line => Assert.Fail($"{line.Length} characters were passed on"));
+        stream.Write(new byte[Node.OutputLimit]);
+
+        Assert.Throws<InvalidDataException>(() => stream.Write("x\n"u8));
     }
 }

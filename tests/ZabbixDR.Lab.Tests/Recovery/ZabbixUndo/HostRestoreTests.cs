@@ -101,6 +101,32 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
+    public async Task A_host_with_ten_thousand_items_comes_back()
+    {
+        var host = await _frontend.CreateAsync("host", """{"host":"core switch","groups":[{"groupid":"2"}]}""");
+        var item = await _frontend.CreateAsync(
+            "item", $$"""{"hostid":"{{host}}","name":"x","key_":"x","type":2,"value_type":3}""");
+        await QueryAsync(
+            $"""
+            INSERT INTO items SELECT copy.* FROM items, generate_series(1, 10000) n,
+                jsonb_populate_record(items, jsonb_build_object('itemid', 90000000 + n, 'key_', 'x' || n)) copy
+            WHERE items.itemid = {item}
+            """);
+        var digest =
+            $"SELECT count(*), md5(string_agg(i::text, '' ORDER BY itemid)) FROM items i WHERE hostid = {host}";
+        var before = await QueryAsync(digest);
+        await _frontend.DeleteAsync("host", host);
+        await _pgBackRest.ArchiveWalAsync(_leader);
+
+        fixture.Session.Run(Restore, "core switch").Require();
+
+        Assert.StartsWith("10001|", before, StringComparison.Ordinal);
+        Assert.Equal(before, await QueryAsync(digest));
+        await _frontend.DeleteAsync("host", host);
+    }
+
+    [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_host_comes_back_into_the_Zabbix_of_today()
     {
         var racks = await _frontend.CreateAsync("hostgroup", """{"name":"Racks"}""");
