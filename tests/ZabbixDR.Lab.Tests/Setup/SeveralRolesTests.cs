@@ -58,7 +58,8 @@ public sealed class SeveralRolesTests(LabFixture fixture) : IAsyncLifetime
         Assert.True(scenario.IsHealthy, scenario.Title);
 
         var archive = session.Run("(Backup-DrConfiguration).Path").Require().Output[0];
-        const string List = "openssl enc -d -aes-256-cbc -pbkdf2 -iter 10000 -md sha256 -pass file:$1 <$0 | tar -tz";
+        const string List =
+            "tail -n +2 $0 | openssl enc -d -aes-256-cbc -pbkdf2 -iter 10000 -md sha256 -pass file:$1 | tar -tz";
         var listed = await new ExternalCommand("sh", "-c", List, $"{archive}", found.Configuration!.Key!.Name)
             .RunCheckedAsync();
         Assert.Contains($"pg-siteB{Lab.HostPaths.EtcdFile}", listed.Output, StringComparison.Ordinal);

@@ -35,7 +35,7 @@ public sealed class SingleServerDefaultsTests(LabFixture fixture) : SingleServer
         await ShellAsync($"cd /; runuser -u postgres -- pgbackrest --stanza=zabbix --set={label} annotate "
             + "--annotation=zabbixdr-history=version=1,timeline=9,1=0/1000000");
 
-        Refuse("Invoke-PgBackRestBackup", "ServerReplaced");
+        Refuse("Invoke-PgBackRestBackup Diff", "ServerReplaced");
         Refuse("Remove-PgBackRestBackup", "ServerReplaced");
         Refuse("Backup-DrConfiguration", "ServerReplaced");
         Run("Invoke-PgBackRestBackup Full -Repository 1 -TakeOver");

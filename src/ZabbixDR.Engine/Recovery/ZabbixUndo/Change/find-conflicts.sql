@@ -29,7 +29,7 @@ FROM deleted WHERE id IN (SELECT id FROM changes) AND NOT is_there GROUP BY reln
 -- Zabbix changes a list, such as the tags of a host, by replacing its rows. If a new row is gone, and its predecessor
 -- is not back, the list was changed again. These are the rows with the object that they belong to.
 CREATE OR REPLACE TEMP VIEW replaced AS
-SELECT relname, columns[1] AS own, inserted.content->columns[1] AS parent, key
+SELECT relname, columns[1] AS own, inserted.content->columns[1] AS parent, inserted.key
 FROM inserted JOIN present USING (relname, key) JOIN keys ON child = relname AND kind = 'cascade'
 WHERE present.content IS NULL AND inserted.content->columns[1] <> 'null';
 

@@ -77,7 +77,8 @@ public abstract class DeletedHostsTests(LabFixture fixture) : HistoryGround(fixt
         Assert.Equal(Enumerable.Range(1, last), await counter.ValuesAsync());
         await UntilAsync($"value = 0 AND state = 0 FROM triggers WHERE triggerid = {gap}");
         Assert.Equal(50, result.Findings.Single(finding => finding.Id == "hosts.back").Names.Count);
-        Assert.Contains("is undone: macros set without an audit entry: {$LOST} of scaled", run.Warnings);
+        Assert.Contains(
+            "is undone: macros set without an audit entry: {$LOST} of scaled", result.Findings.Select(one => one.Text));
         await alerts.WereHeldBackAsync(result);
 
         // What was left out can follow later. Zabbix restarts for it, and so writes its trends.
