@@ -9,7 +9,6 @@ public sealed class ClusterDefaultsTests(LabFixture fixture) : RecoveryChain(fix
     public async Task Both_recoveries_take_back_only_the_mistake()
     {
         await AdoptAsync();
-        await Lab.ExecCheckedAsync(Trapper.Sender, "systemctl", "start", "haproxy");
         await RecoverBusyZabbixAsync();
 
         await RebuildBusyZabbixAsync(async () =>

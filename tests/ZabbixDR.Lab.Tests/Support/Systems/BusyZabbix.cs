@@ -29,6 +29,7 @@ internal sealed class BusyZabbix(TwoSiteLab lab, string name)
 
     public async Task StartAsync()
     {
+        await ReachDatabaseAsync();
         _admin = _bearers["session"] = (await LogInAsync("Admin", "zabbix"))!;
         _bearers["signed-out session"] = (await LogInAsync("Admin", "zabbix"))!;
         _user = await CreateAsync(
@@ -74,6 +75,7 @@ internal sealed class BusyZabbix(TwoSiteLab lab, string name)
     /// <summary>The sessions, tokens and passwords that Zabbix's API accepts.</summary>
     public async Task<List<string>> ListAccessAsync()
     {
+        await ReachDatabaseAsync();
         List<string> working = [];
         foreach (var (kind, bearer) in _bearers)
         {
@@ -101,6 +103,16 @@ internal sealed class BusyZabbix(TwoSiteLab lab, string name)
         await AskAsync("item.update", $$"""{"itemid":{{_item}},"history":"90d"}""");
         await AskAsync("housekeeping.update", """{"hk_history_mode":1}""");
         Assert.NotNull(await LogInAsync(name, NewPassword));
+    }
+
+    // The frontend of a cluster connects through a load balancer.
+    private async Task ReachDatabaseAsync()
+    {
+        if (!lab.Plan.Generation.IsSingle)
+        {
+            await lab.ExecCheckedAsync(Trapper.Sender, "systemctl", "start", "haproxy");
+            await lab.Edge.WaitForBalancerAsync(Trapper.Sender, default);
+        }
     }
 
     private Task SendAsync(string value) => Trapper.SendAsync(lab, name, "down", value);
