@@ -39,6 +39,20 @@ public sealed class SingleServerRetentionTests(LabFixture fixture) : SingleServe
         Assert.Contains(said, line => $"{line}".Contains($"removes with the next backup: {sets[0]}"));
         Run("Invoke-PgBackRestBackup Diff");
         Assert.DoesNotContain(sets[0], Labels());
+        await TurnKeepingOffAsync();
+    }
+
+    private async Task TurnKeepingOffAsync()
+    {
+        ChangeTopology(text => text.Replace("full: 2\n", "full: 2\n    keep: true\n"));
+        var kept = Labels()[0];
+        Run($"Install-PgBackRestConfiguration -Merge; Protect-PgBackRestBackup {kept}");
+        Run("Invoke-PgBackRestBackup Full; Invoke-PgBackRestBackup Full");
+        ChangeTopology(text => text.Replace("    keep: true\n", ""));
+
+        Refuse("Install-PgBackRestConfiguration -Merge -Force", "KeptBackupsUnguarded", kept, "-AcceptLoss");
+        Run("Install-PgBackRestConfiguration -Merge -AcceptLoss");
+        Assert.Equal("2", await RetentionAsync());
     }
 
     private async Task InstallWithOutdatedTopologyAsync(List<string> sets)
@@ -61,10 +75,7 @@ public sealed class SingleServerRetentionTests(LabFixture fixture) : SingleServe
         Run($"{Unattended} Install-PgBackRestConfiguration -Merge; Invoke-PgBackRestBackup Diff");
         Refuse($"{Unattended} Install-DrSchedule {Host}", "BackupLossUnconfirmed", sets[0]);
         Assert.Empty(sets.Except(Labels()));
-        Run($"Protect-PgBackRestBackup {sets[0]}");
         ChangeTopology(text => text.Replace("    keep: true\n", ""));
-        Refuse("Install-PgBackRestConfiguration -Merge -Force", "KeptBackupsUnguarded", sets[0], "-AcceptLoss");
-        Run($"Install-PgBackRestConfiguration -Merge -AcceptLoss -WhatIf; Unprotect-PgBackRestBackup {sets[0]}");
     }
 
     private async Task AddWeeklyToMonthlyBackupsAsync()
