@@ -26,7 +26,8 @@ public sealed class SingleServerDefaultsTests(LabFixture fixture) : SingleServer
         Assert.Equal("", await ShellAsync("find /etc -name '.zabbixdr-2*'"));
         Assert.Contains("./old/", await ShellAsync("cat /var/lib/zabbixdr/replaced-*/*.tar | tar -it"));
 
-        await RebuildBesideOldDataAsync(() => ShellAsync("systemctl stop zabbix-server 'postgresql@*'"));
+        await RebuildBesideOldDataAsync(
+            () => ShellAsync("systemctl stop zabbix-server; systemctl stop 'postgresql@*'"));
     }
 
     private async Task RequireReplacedServerRefusedAsync()
