@@ -60,6 +60,7 @@ public sealed partial class RootScriptsTests
         ["backup-jobs.sh"] = "/var/lib/zabbixdr is root's",
         ["append-journal.sh"] = "/var/lib/zabbixdr is root's",
         ["take-lock.sh"] = "/var/lib/zabbixdr is root's",
+        ["collect-replaced.sh"] = "/var/lib/zabbixdr is root's",
         ["UnitFence.cs"] = "/etc/systemd/system is root's",
         ["force-new-cluster.sh"] = "/run/systemd/system is root's",
         ["JoinMember.cs"] = "/run/systemd/system and /run are root's",
