@@ -212,7 +212,7 @@ public static class JudgeScenario
             Decision = "Bring a standby back, or accept commits without one.",
             Next = remedy,
             Note = "From then on, new commits are lost if the primary is lost before a standby is back."
-                + (remedy == NextCommand.AcceptCommits ? " Then turn the strict mode on again." : ""),
+                + (remedy == NextCommand.AcceptCommits ? " When it is back, turn strict mode on again." : ""),
         };
     }
 

@@ -11,8 +11,8 @@ namespace ZabbixDR.Engine.Backups;
 public static class RequireInService
 {
     /// <summary>
-    /// For configuration archives, etcd's snapshots and expiry. They are needed most while the database is down,
-    /// so only a server that is known to be replaced is refused.
+    /// For configuration archives, etcd's snapshots and expiry. They must work while the database or a repository
+    /// is down, so only a server that is known to be replaced is refused.
     /// </summary>
     /// <exception cref="DrException"><c>ServerReplaced</c>.</exception>
     public static async Task RunAsync(DeploymentSession deployment, string tried, CancellationToken cancellation)
