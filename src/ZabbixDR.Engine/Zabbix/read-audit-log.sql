@@ -5,6 +5,9 @@
 SELECT oid AS log, oid::regclass AS relation, relowner::regrole AS owner
 FROM pg_class WHERE oid = format('%I.auditlog', :'schema')::regclass \gset
 
+-- The statistics know nothing of the newest entries. The planner would compare each with each.
+SET enable_nestloop = off;
+
 -- A row has the number of its transaction (xmin), unless TimescaleDB has compressed it. A query for xmin fails at the
 -- first compressed chunk. With ONLY, it reads the rows of a chunk that are not compressed (tsl/src/planner.c).
 WITH RECURSIVE parts (oid) AS (
