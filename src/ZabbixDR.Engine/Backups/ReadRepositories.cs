@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.History;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Repository;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Backups;
@@ -12,7 +13,7 @@ namespace ZabbixDR.Engine.Backups;
 /// <summary>Reads the file lists of the repositories. It works without a primary too.</summary>
 internal static class ReadRepositories
 {
-    /// <summary>5 minutes for one list, enough for some hundred thousand files in an object store.</summary>
+    /// <summary>5 minutes for one list.</summary>
     public static readonly TimeSpan DefaultTimeLimit = TimeSpan.FromMinutes(5);
 
     /// <summary>Reads the lists.</summary>
@@ -20,16 +21,48 @@ internal static class ReadRepositories
     /// <param name="repository">The number of one repository; null for all.</param>
     /// <param name="timeLimit">The longest time for one list.</param>
     /// <param name="cancellation">Ends the wait.</param>
+    /// <param name="scope">The WAL to list; null for all.</param>
     /// <exception cref="DrException"><c>SectionMissing</c>, and those of <see cref="ReadBackups"/>.</exception>
     public static Task<RepositoriesRead> RunAsync(
-        DeploymentSession deployment, int? repository, TimeSpan timeLimit, CancellationToken cancellation) =>
-        SharedReads.ReadAsync(
-            (typeof(ReadRepositories), deployment, repository),
-            stop => ReadAsync(deployment, repository, timeLimit, stop),
+        DeploymentSession deployment, int? repository, TimeSpan timeLimit, CancellationToken cancellation,
+        WalScope? scope = null)
+    {
+        // The sudo rules of the profile Observe have only the whole listing.
+        scope = deployment.Topology.Postgres?.MonitorUser is null ? scope : null;
+        return SharedReads.ReadAsync(
+            (typeof(ReadRepositories), deployment, repository, scope),
+            stop => ReadAsync(deployment, repository, timeLimit, scope, stop),
             cancellation);
+    }
+
+    /// <summary>
+    /// Does work with a listing of only some WAL. If it fails, it is repeated with the whole listing, so that no
+    /// refusal rests on what was left out.
+    /// </summary>
+    /// <param name="scope">The WAL to list first; null for all.</param>
+    /// <param name="list">Lists a scope.</param>
+    /// <param name="work">The work. It must change nothing, and must fail if it needs WAL that was not listed.</param>
+    /// <param name="suffices">Whether a result stands without the whole listing; null if each does.</param>
+    public static async Task<T> InScopeAsync<T>(
+        WalScope? scope, Func<WalScope?, Task<RepositoriesRead>> list, Func<RepositoriesRead, Task<T>> work,
+        Predicate<T>? suffices = null)
+        where T : class
+    {
+        var read = await list(scope).ConfigureAwait(false);
+        if (!read.IsPartial)
+        {
+            return await work(read).ConfigureAwait(false);
+        }
+
+        var (result, _) = await DrException.TryAsync(() => work(read)).ConfigureAwait(false);
+        return result is not null && suffices?.Invoke(result) is not false
+            ? result
+            : await work(await list(null).ConfigureAwait(false)).ConfigureAwait(false);
+    }
 
     private static async Task<RepositoriesRead> ReadAsync(
-        DeploymentSession deployment, int? repository, TimeSpan timeLimit, CancellationToken cancellation)
+        DeploymentSession deployment, int? repository, TimeSpan timeLimit, WalScope? scope,
+        CancellationToken cancellation)
     {
         var limit = PgBackRestClient.Shorter(timeLimit);
         var backups = ReadBackups.WithNodeAsync(deployment, repository, limit, cancellation);
@@ -55,7 +88,7 @@ internal static class ReadRepositories
         {
             var (read, failure) = await DrException.TryAsync(
                 () => SharedReads.Anew(
-                    () => deployment.PgBackRest.ListAsync(node, key, content, timeLimit, cancellation)))
+                    () => deployment.PgBackRest.ListAsync(node, key, content, timeLimit, cancellation, scope)))
                 .ConfigureAwait(false);
             if (read is not null)
             {

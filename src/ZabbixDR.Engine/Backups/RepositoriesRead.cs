@@ -33,6 +33,9 @@ internal sealed record RepositoriesRead(
     /// <summary>The segments that count as missing, because they were found damaged.</summary>
     public IReadOnlyList<UnreadableSegment> Unreadable { get; init; } = [];
 
+    /// <summary>Whether a <see cref="WalScope"/> has left out some WAL.</summary>
+    public bool IsPartial => Repositories.Any(content => content.Archives.Any(archive => archive.Unlisted.Count > 0));
+
     /// <summary>This listing, with a gap in the place of a segment of one repository.</summary>
     public RepositoriesRead Without(int repository, UnreadableSegment segment) => this with
     {

@@ -282,14 +282,19 @@ public sealed class PgBackRestClient
     /// <param name="content">The result of <see cref="ReadAsync"/>.</param>
     /// <param name="timeLimit">The time limit of one listing.</param>
     /// <param name="cancellation">Ends the wait.</param>
+    /// <param name="scope">The WAL to list; null for all.</param>
     /// <exception cref="DrException">Those of <see cref="RepositoryReader.ReadAsync"/>.</exception>
     internal async Task<RepositoryContent> ListAsync(
-        INode node, int repository, StanzaContent content, TimeSpan timeLimit, CancellationToken cancellation)
+        INode node, int repository, StanzaContent content, TimeSpan timeLimit, CancellationToken cancellation,
+        WalScope? scope = null)
     {
         var backups = content.Backups.Where(backup => backup.Repository == repository).ToList();
-        var read = await new RepositoryReader(On(node), node).ReadAsync(repository, backups, timeLimit, cancellation)
+        var databases = content.Databases.Where(one => one.Repository == repository).ToList();
+        var ids = databases.Select(one => one.Archive);
+        var read = await new RepositoryReader(On(node), node)
+            .ReadAsync(repository, backups, timeLimit, cancellation, scope is null ? null : (scope, ids))
             .ConfigureAwait(false);
-        return read with { Databases = [.. content.Databases.Where(one => one.Repository == repository)] };
+        return read with { Databases = databases };
     }
 
     /// <inheritdoc cref="RepositoryReader.HistoryAsync"/>

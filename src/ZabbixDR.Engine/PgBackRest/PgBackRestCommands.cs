@@ -1,6 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Processes;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Wal;
 
@@ -266,7 +267,10 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
         Query(
             Question("archive", Stanza, repository),
             [.. Files(repository), "--recurse", "--output=json", .. Quiet, "repo-ls", $"archive/{Stanza}"],
-            timeLimit);
+            timeLimit) with
+        {
+            Use = ChannelUse.Query,
+        };
 
     /// <summary>Lists the manifests and info files of the stanza's sets in a repository.</summary>
     public ObservingCommand ListManifests(int repository, TimeSpan timeLimit)

@@ -22,7 +22,8 @@ internal static class WalLinks
         CancellationToken cancellation)
     {
         var known = deployment.SeenLinks;
-        var links = Choose(archive, sets, starts, link => known.GetValueOrDefault(Key(link)) is not null);
+        var isAnyBroken = known.Any(one => one.Value is not null);
+        var links = Choose(archive, sets, starts, one => isAnyBroken && known.GetValueOrDefault(Key(one)) is not null);
         var answers = await Task.WhenAll(links.Select(link => DrException.TryAsync(() => CheckAsync(link))))
             .ConfigureAwait(false);
         var all = links.Zip(answers, (link, answer) => (link.Segment, link.IsRecent, answer.Value, answer.Failure));
@@ -61,25 +62,76 @@ internal static class WalLinks
             return [];
         }
 
-        // The server has run throughout each backup, and no recovery needs the WAL before the first one.
-        var oldest = backups.Min(backup => backup.Last.Number);
-        var links = (
-            from file in archive.Segments
-            let segment = file.Key
-            where segment.Number > oldest
-                && !backups.Exists(one => one.First.CompareTo(segment) <= 0 && segment.CompareTo(one.Last) <= 0)
-            let before = archive.Ways.GetValueOrDefault(segment.Timeline)?.At(segment.Number - 1, archive.SegmentSize)
-            where before is not null && archive.Segments.ContainsKey(before.Value)
-            orderby file.Value.Time, segment
-            select new Link(before.Value, segment, file.Value.Time, segment.CompareTo(newest) > 0)).ToList();
-        var pauses = links.GroupBy(link => link.IsRecent).SelectMany(
-            part => part.OrderByDescending(link => link.Time - archive.Segments[link.Before].Time).Take(PerSign));
+        // An archive can have a million links, so only the best of each kind are kept.
+        var (broken, last) = (new List<Link>(), new Least(1));
+        Least[] pauses = [new(PerSign), new(PerSign)];
+        var restarts = starts.Select(start => (Start: start, First: new Least(PerSign))).ToList();
+        foreach (var (link, pause) in Outside(backups, archive, newest))
+        {
+            if (isBroken(link))
+            {
+                broken.Add(link);
+            }
 
-        // A listing has whole seconds.
-        var restarts = starts.SelectMany(start => links.Where(link => link.Time > start.AddSeconds(-1)).Take(PerSign));
-        return [.. links.TakeLast(1).Union(links.Where(isBroken)).Union(restarts).Union(pauses)];
+            last.Offer(link, (-link.Time.UtcTicks, -link.Segment.Number));
+            pauses[link.IsRecent ? 1 : 0].Offer(link, (-pause.Ticks, link.Time.UtcTicks));
+
+            // A listing has whole seconds.
+            foreach (var (start, first) in restarts)
+            {
+                if (link.Time > start.AddSeconds(-1))
+                {
+                    first.Offer(link, (link.Time.UtcTicks, link.Segment.Number));
+                }
+            }
+        }
+
+        var signs = restarts.Select(restart => restart.First).Concat(pauses).SelectMany(least => least.Links);
+        return [.. last.Links.Union(broken).Union(signs)];
+    }
+
+    // The server has run throughout each backup, and no recovery needs the WAL before the first one.
+    private static IEnumerable<(Link Link, TimeSpan Pause)> Outside(
+        List<(WalSegment First, WalSegment Last)> backups, WalArchive archive, WalSegment newest)
+    {
+        var oldest = backups.Min(backup => backup.Last.Number);
+        var within = backups
+            .SelectMany(one => Enumerable.Range(0, (int)Math.Max(0, one.Last.Number - one.First.Number + 1))
+                .Select(offset => one.First with { Number = one.First.Number + offset }))
+            .ToHashSet();
+        var previous = (Segment: default(WalSegment), Time: default(DateTimeOffset));
+        foreach (var (segment, file) in archive.Segments)
+        {
+            if (segment.Number > oldest && !within.Contains(segment)
+                && archive.Ways.GetValueOrDefault(segment.Timeline)?.At(segment.Number - 1, archive.SegmentSize)
+                    is { } before
+                && (before == previous.Segment ? previous.Time : archive.Segments.GetValueOrDefault(before)?.Time)
+                    is { } earlier)
+            {
+                yield return (new(before, segment, file.Time, segment.CompareTo(newest) > 0), file.Time - earlier);
+            }
+
+            previous = (segment, file.Time);
+        }
     }
 
     /// <summary>Two consecutive segments, when the second was archived, and if that was after all backups.</summary>
     internal sealed record Link(WalSegment Before, WalSegment Segment, DateTimeOffset Time, bool IsRecent);
+
+    /// <summary>The few links with the lowest ranks.</summary>
+    private sealed class Least(int count)
+    {
+        private readonly PriorityQueue<Link, (long, long)> _kept = new();
+
+        public IEnumerable<Link> Links => _kept.UnorderedItems.Select(item => item.Element);
+
+        public void Offer(Link link, (long First, long Second) rank)
+        {
+            _kept.Enqueue(link, (-rank.First, -rank.Second));
+            if (_kept.Count > count)
+            {
+                _kept.Dequeue();
+            }
+        }
+    }
 }

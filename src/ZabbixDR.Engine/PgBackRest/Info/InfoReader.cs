@@ -61,7 +61,10 @@ internal static class InfoReader
            let archives = stanza.Archive.Where(
                one => one.Database.Id == database.Id && one.Database.RepositoryKey == database.RepositoryKey)
            select new StanzaDatabase(
-               database.RepositoryKey, database.Id, database.SystemIdentifier, archives.Max(one => one.Max)),
+               database.RepositoryKey, database.Id, database.SystemIdentifier, archives.Max(one => one.Max))
+           {
+               Archive = $"{database.Version}-{database.Id}",
+           },
     ];
 
     /// <summary>Whether a stanza-upgrade has added a database to a repository after this one.</summary>

@@ -5,4 +5,8 @@ namespace ZabbixDR.Engine.PgBackRest.Info;
 /// <param name="Id">The database's number there.</param>
 /// <param name="SystemIdentifier">Its system identifier. Each one counts its timelines from 1.</param>
 /// <param name="LastSegment">Its last archived WAL segment; null if it has none.</param>
-internal sealed record StanzaDatabase(int Repository, int Id, string SystemIdentifier, string? LastSegment);
+internal sealed record StanzaDatabase(int Repository, int Id, string SystemIdentifier, string? LastSegment)
+{
+    /// <summary>The name of the folder with its WAL, such as <c>17-1</c>.</summary>
+    public string Archive { get; init; } = "";
+}

@@ -12,6 +12,8 @@ namespace ZabbixDR.Engine.PgBackRest.Repository;
 /// </summary>
 internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
 {
+    private const int FoldersAtOnce = 4;
+
     public SegmentSizes Sizes { get; } = new(commands, node);
 
     /// <summary>Reads one repository.</summary>
@@ -19,43 +21,48 @@ internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
     /// <param name="backups">Its backup sets, as reported by info.</param>
     /// <param name="timeLimit">The time limit of one listing, which grows with the number of files.</param>
     /// <param name="cancellation">Ends the wait.</param>
+    /// <param name="part">The WAL to list, and the ids of the archives; null for all WAL.</param>
     /// <exception cref="DrException">
     /// <c>ListingUnreadable</c>, those of <see cref="PgBackRestErrors.From"/> and of <see cref="INode"/>.
     /// </exception>
     public async Task<RepositoryContent> ReadAsync(
-        int repository, IReadOnlyList<PgBackRestBackup> backups, TimeSpan timeLimit, CancellationToken cancellation)
+        int repository, IReadOnlyList<PgBackRestBackup> backups, TimeSpan timeLimit, CancellationToken cancellation,
+        (WalScope Scope, IEnumerable<string> Archives)? part = null)
     {
         var listing = ListAsync(commands.ListManifests(repository, timeLimit), cancellation);
-        var archived = ListAsync(commands.ListArchive(repository, timeLimit), cancellation);
-        await Task.WhenAll(listing, archived).ConfigureAwait(false);
-        var manifests = await listing.ConfigureAwait(false);
+        var archiving = ListArchivesAsync();
+        await Task.WhenAll(listing, archiving).ConfigureAwait(false);
+        var archived = await archiving.ConfigureAwait(false);
         var withWays = new List<WalArchive>();
-        foreach (var folder in WalArchive.FoldersIn(await archived.ConfigureAwait(false)))
+        foreach (var files in archived.OrderBy(one => WalArchive.DatabaseOf(one.Id)))
         {
-            var size = await SegmentSizeAsync(repository, folder, backups, cancellation).ConfigureAwait(false);
-            var archive = WalArchive.Read(folder.Key, folder, size);
+            var size = await SegmentSizeAsync(repository, files, backups, cancellation).ConfigureAwait(false);
+            var archive = files.ToArchive(size);
             var ways = await WaysAsync(repository, archive, backups, cancellation).ConfigureAwait(false);
             withWays.Add(archive with { Ways = ways });
         }
 
-        var byPath = manifests.ToDictionary(file => file.Path, StringComparer.Ordinal);
+        var byPath = (await listing.ConfigureAwait(false)).ToDictionary(file => file.Path, StringComparer.Ordinal);
         return new RepositoryContent(repository, node.Name, backups, withWays, byPath)
         {
-            Ends = (await archived.ConfigureAwait(false)).GroupBy(file => file.Path.Split('/')[0])
-                .ToDictionary(folder => folder.Key, folder => new ArchiveEnds(folder)),
+            Ends = archived.ToDictionary(files => files.Id, files => files.Ends),
         };
+
+        async Task<List<ArchiveFiles>> ListArchivesAsync() =>
+            (part is var (scope, ids) && WalScope.IsLong(backups)
+                ? await ListPartAsync(repository, ids, scope, backups, cancellation).ConfigureAwait(false)
+                : null)
+            ?? await ListAllAsync(commands.ListArchive(repository, timeLimit), cancellation).ConfigureAwait(false);
     }
 
     /// <summary>Lists an archive's history files, and the last folder of each timeline below one.</summary>
     public async Task<ArchiveEnds> EndsAsync(int repository, string archive, int below, CancellationToken cancellation)
     {
-        var top = await RunAsync(commands.ListSegments(repository, archive, null), cancellation).ConfigureAwait(false);
-        var folders = RepositoryListing.Names(top.Output)
-            .Where(name => name.Length == WalSegment.FolderLength && name.All(char.IsAsciiHexDigitUpper))
-            .GroupBy(InfoReader.TimelineOf).Where(timeline => timeline.Key < below)
+        var (files, folders) = await ListTopAsync(repository, archive, cancellation).ConfigureAwait(false);
+        var last = folders.GroupBy(InfoReader.TimelineOf).Where(timeline => timeline.Key < below)
             .Select(timeline => commands.ListSegments(repository, archive, timeline.Max(StringComparer.Ordinal)));
-        var listed = await Task.WhenAll(folders.Select(list => ListAsync(list, cancellation))).ConfigureAwait(false);
-        return new(RepositoryListing.Files(top.Output).Concat(listed.SelectMany(files => files)));
+        var listed = await Task.WhenAll(last.Select(list => ListAsync(list, cancellation))).ConfigureAwait(false);
+        return new(files.Concat(listed.SelectMany(segments => segments)));
     }
 
     /// <summary>The names of the complete WAL segments in one folder of the archive.</summary>
@@ -67,7 +74,7 @@ internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
     {
         var command = commands.ListSegments(repository, archive, folder);
         var files = await ListAsync(command, cancellation).ConfigureAwait(false);
-        return files.Select(file => WalArchive.SegmentIn(file.Path)).OfType<string>().ToHashSet(StringComparer.Ordinal);
+        return files.Select(file => ArchiveFiles.SegmentIn(file.Path)).OfType<string>().ToHashSet();
     }
 
     /// <summary>A repository as if it had only one set, one path of timelines and these folders of WAL.</summary>
@@ -98,23 +105,78 @@ internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
         ];
     }
 
-    private async Task<long> SegmentSizeAsync(
-        int repository, IGrouping<string, RepositoryFile> folder, IEnumerable<PgBackRestBackup> backups,
+    private Task<List<ArchiveFiles>> ListAllAsync(ObservingCommand command, CancellationToken cancellation)
+    {
+        return SharedReads.ReadAsync((typeof(ArchiveFiles), node, $"{command}"), ReadAsync, cancellation);
+
+        async Task<List<ArchiveFiles>> ReadAsync(CancellationToken stop)
+        {
+            var archives = new List<ArchiveFiles>();
+            using var listing = new RepositoryListing(ArchiveFiles.Into(archives));
+            Require(command, await node.RunAsync(command, listing, stop).ConfigureAwait(false));
+            return Understood(command, () =>
+            {
+                listing.End();
+                return archives;
+            });
+        }
+    }
+
+    /// <returns>Null if the scope has most of a long archive, which one command lists sooner.</returns>
+    private async Task<List<ArchiveFiles>?> ListPartAsync(
+        int repository, IEnumerable<string> ids, WalScope scope, IReadOnlyList<PgBackRestBackup> backups,
         CancellationToken cancellation)
     {
-        if (SegmentSizes.Of(backups.Where(set => set.DatabaseId == WalArchive.DatabaseOf(folder.Key))) is { } size)
+        var archives = new List<ArchiveFiles>();
+        foreach (var id in ids)
+        {
+            var (top, folders) = await ListTopAsync(repository, id, cancellation).ConfigureAwait(false);
+            var chosen = scope.Choose(folders, backups.Where(set => set.DatabaseId == WalArchive.DatabaseOf(id)));
+            if (chosen.Count > Math.Max(64, folders.Count / 4))
+            {
+                return null;
+            }
+
+            var archive = new ArchiveFiles(id) { Unlisted = [.. folders.Except(chosen)] };
+            top.ForEach(archive.Add);
+            foreach (var batch in chosen.Chunk(FoldersAtOnce))
+            {
+                var lists = batch.Select(one => ListAsync(commands.ListSegments(repository, id, one), cancellation));
+                Array.ForEach(await Task.WhenAll(lists).ConfigureAwait(false), files => files.ForEach(archive.Add));
+            }
+
+            archives.AddRange(top.Count + folders.Count > 0 ? [archive] : []);
+        }
+
+        return archives;
+    }
+
+    private async Task<(List<RepositoryFile> Files, List<string> Folders)> ListTopAsync(
+        int repository, string archive, CancellationToken cancellation)
+    {
+        var names = new List<string>();
+        var files = await ListAsync(commands.ListSegments(repository, archive, null), cancellation, names.Add)
+            .ConfigureAwait(false);
+        names.RemoveAll(name => name.Length != WalSegment.FolderLength || !name.All(char.IsAsciiHexDigitUpper));
+        return (files, names);
+    }
+
+    private async Task<long> SegmentSizeAsync(
+        int repository, ArchiveFiles files, IEnumerable<PgBackRestBackup> backups, CancellationToken cancellation)
+    {
+        if (SegmentSizes.Of(backups.Where(set => set.DatabaseId == WalArchive.DatabaseOf(files.Id))) is { } size)
         {
             return size;
         }
 
-        var names = folder.Select(file => WalArchive.SegmentIn(file.Path.Split('/')[^1])).OfType<string>()
-            .Order(StringComparer.Ordinal).ToList();
-        string[] tried = names is [] ? [] : [.. new[] { names[^1], names[names.Count / 2], names[0] }.Distinct()];
+        var count = files.SegmentNames.Count();
+        int[] places = count == 0 ? [] : [count - 1, count / 2, 0];
+        string[] tried = [.. places.Distinct().Select(files.SegmentNames.ElementAt)];
 
         // Without any segment, each set has lost its WAL, whatever the size.
         return tried is []
             ? WalSegment.DefaultSize
-            : await Sizes.ReadAsync(repository, folder.Key, tried, cancellation).ConfigureAwait(false);
+            : await Sizes.ReadAsync(repository, files.Id, tried, cancellation).ConfigureAwait(false);
     }
 
     private async Task<Dictionary<int, TimelinePath>> WaysAsync(
@@ -133,15 +195,20 @@ internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
         return ways;
     }
 
-    private async Task<IEnumerable<RepositoryFile>> ListAsync(ObservingCommand command, CancellationToken cancellation)
+    private async Task<List<RepositoryFile>> ListAsync(
+        ObservingCommand command, CancellationToken cancellation, Action<string>? onFolder = null)
     {
         var result = await RunAsync(command, cancellation).ConfigureAwait(false);
+        return Understood(command, () => RepositoryListing.Files(result.Output, onFolder));
+    }
+
+    private T Understood<T>(ObservingCommand command, Func<T> read)
+    {
         try
         {
-            return RepositoryListing.Files(result.Output);
+            return read();
         }
-        catch (Exception error) when (error
-            is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
+        catch (JsonException error)
         {
             throw PgBackRestErrors.ListingUnreadable(node.Name, command, error);
         }
@@ -150,11 +217,15 @@ internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
     private async Task<CommandResult> RunAsync(ObservingCommand command, CancellationToken cancellation)
     {
         var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);
+        Require(command, result);
+        return result with { Output = SafeText.OfJson(ConsoleLine.AnswerOf(result)) };
+    }
+
+    private void Require(ObservingCommand command, CommandResult result)
+    {
         if (result.ExitCode != 0)
         {
             throw PgBackRestErrors.From(node.Name, command, result.ExitCode, BackupConsole.ErrorIn(result.Error));
         }
-
-        return result with { Output = SafeText.OfJson(ConsoleLine.AnswerOf(result)) };
     }
 }

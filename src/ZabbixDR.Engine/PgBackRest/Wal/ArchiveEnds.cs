@@ -19,7 +19,7 @@ internal sealed class ArchiveEnds
             {
                 _histories[name] = file.Time;
             }
-            else if (WalArchive.SegmentIn(name) is { } segment && InfoReader.TimelineOf(segment) is { } timeline
+            else if (ArchiveFiles.SegmentIn(name) is { } segment && InfoReader.TimelineOf(segment) is { } timeline
                 && string.CompareOrdinal(segment, _last.GetValueOrDefault(timeline).Name) > 0)
             {
                 _last[timeline] = (segment, file.Time);

@@ -2,13 +2,13 @@ namespace ZabbixDR.Engine.PgBackRest.Wal;
 
 /// <summary>
 /// Finds the spans in which an archive and its backup sets allow recovery. It can also treat files as missing or
-/// present.
+/// present. A folder that was not listed counts as complete.
 /// </summary>
 internal sealed class RecoverySpans
 {
     private readonly WalArchive _archive;
     private readonly List<PgBackRestBackup> _backups;
-    private readonly Dictionary<int, long> _newest;
+    private readonly Dictionary<int, long> _newest = [];
     private readonly WalSegment? _retainedFrom;
 
     /// <param name="archive">The archive, with its <see cref="WalArchive.Ways"/>.</param>
@@ -20,8 +20,11 @@ internal sealed class RecoverySpans
             backup.DatabaseId == archive.DatabaseId
             && backup.LsnStop is not null
             && archive.NeededBy(backup) is not null)];
-        _newest = archive.Segments.Keys.GroupBy(segment => segment.Timeline)
-            .ToDictionary(timeline => timeline.Key, timeline => timeline.Max(segment => segment.Number));
+        foreach (var (timeline, number) in archive.Segments.Keys)
+        {
+            _newest[timeline] = Math.Max(number, _newest.GetValueOrDefault(timeline));
+        }
+
         _retainedFrom = _backups.Where(backup => !backup.IsPastRetention)
             .Min(backup => archive.NeededBy(backup)?.First);
     }
@@ -38,7 +41,7 @@ internal sealed class RecoverySpans
     {
         bool Present(WalSegment segment)
         {
-            var isArchived = _archive.Segments.ContainsKey(segment);
+            var isArchived = _archive.Segments.ContainsKey(segment) || _archive.IsUnlisted(segment);
             return damage is null
                 ? isArchived
                 : (isArchived || damage.Restored.Contains(segment)) && !damage.Segments.Contains(segment);

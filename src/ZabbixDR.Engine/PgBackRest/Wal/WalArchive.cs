@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.PgBackRest.Repository;
 
 namespace ZabbixDR.Engine.PgBackRest.Wal;
@@ -7,10 +6,8 @@ namespace ZabbixDR.Engine.PgBackRest.Wal;
 /// <summary>
 /// The archived WAL of one database of a stanza in one repository: the folder <c>archive/STANZA/VERSION-ID</c>.
 /// </summary>
-internal sealed partial record WalArchive
+internal sealed record WalArchive
 {
-    private const string Temporary = ".pgbackrest.tmp";
-
     /// <summary>The folder's name, such as <c>17-1</c>.</summary>
     public required string Id { get; init; }
 
@@ -26,6 +23,12 @@ internal sealed partial record WalArchive
     /// <summary>The segments that are being written at this moment.</summary>
     public required IReadOnlySet<WalSegment> Uploading { get; init; }
 
+    /// <summary>
+    /// The first segment of each folder that exists, but was left out of the listing by a <see cref="WalScope"/>.
+    /// <see cref="Segments"/> has none of their segments.
+    /// </summary>
+    public IReadOnlySet<WalSegment> Unlisted { get; init; } = new HashSet<WalSegment>();
+
     /// <summary>The timelines that have a history file.</summary>
     public required IReadOnlySet<int> Histories { get; init; }
 
@@ -38,6 +41,9 @@ internal sealed partial record WalArchive
     /// <summary>The segments that were found not to continue the ones before them.</summary>
     public IReadOnlyDictionary<WalSegment, WalBreak> Breaks { get; init; } = new Dictionary<WalSegment, WalBreak>();
 
+    public bool IsUnlisted(WalSegment segment) => Unlisted.Count > 0
+        && Unlisted.Contains(segment with { Number = segment.Number & -WalSegment.InFolder(SegmentSize) });
+
     public WalArchive Without(string damaged) => WalSegment.Parse(damaged, SegmentSize) is { } segment
         ? this with
         {
@@ -49,14 +55,12 @@ internal sealed partial record WalArchive
     /// <summary>The archives in a listing of <c>archive/STANZA</c>.</summary>
     /// <param name="files">The files.</param>
     /// <param name="segmentSize">The size of their segments.</param>
-    public static IReadOnlyList<WalArchive> Of(IEnumerable<RepositoryFile> files, long segmentSize) =>
-        [.. FoldersIn(files).Select(folder => Read(folder.Key, folder, segmentSize))];
-
-    /// <summary>The files of such a listing by the id of their archive, oldest database first.</summary>
-    public static IEnumerable<IGrouping<string, RepositoryFile>> FoldersIn(IEnumerable<RepositoryFile> files) =>
-        files.Select(file => (File: file, Match: Folder().Match(file.Path))).Where(entry => entry.Match.Success)
-            .GroupBy(entry => entry.Match.Groups["id"].Value, entry => entry.File)
-            .OrderBy(folder => DatabaseOf(folder.Key));
+    public static IReadOnlyList<WalArchive> Of(IEnumerable<RepositoryFile> files, long segmentSize)
+    {
+        var archives = new List<ArchiveFiles>();
+        files.ToList().ForEach(ArchiveFiles.Into(archives));
+        return [.. archives.Select(archive => archive.ToArchive(segmentSize)).OrderBy(archive => archive.DatabaseId)];
+    }
 
     /// <summary>The number of the database in an archive's id.</summary>
     public static int DatabaseOf(string id) => int.Parse(
@@ -78,70 +82,4 @@ internal sealed partial record WalArchive
         && WalSegment.Parse(backup.WalStop, SegmentSize) is { } last
             ? (first, last)
             : null;
-
-    /// <summary>The segment in a file of the archive; null if the file has no segment or is not complete.</summary>
-    /// <param name="name">The file's name.</param>
-    public static string? SegmentIn(string name) =>
-        Archived().IsMatch(name) && !name.EndsWith(Temporary, StringComparison.Ordinal)
-            ? name[..WalSegment.NameLength]
-            : null;
-
-    /// <summary>The archive with the files of one of <see cref="FoldersIn"/>.</summary>
-    public static WalArchive Read(string id, IEnumerable<RepositoryFile> files, long size)
-    {
-        var segments = new Dictionary<WalSegment, RepositoryFile>();
-        var uploading = new HashSet<WalSegment>();
-        var histories = new HashSet<int>();
-        foreach (var file in files)
-        {
-            var name = file.Path.AsSpan(file.Path.LastIndexOf('/') + 1);
-            if (HistoryIn(name) is { } timeline)
-            {
-                histories.Add(timeline);
-            }
-            else if (Archived().IsMatch(name) && WalSegment.Parse(name[..WalSegment.NameLength], size) is { } segment)
-            {
-                if (name.EndsWith(Temporary))
-                {
-                    uploading.Add(segment);
-                }
-                else if (!IsCutShort(name, file.Size, size))
-                {
-                    segments.TryAdd(segment, file);
-                }
-            }
-        }
-
-        return new WalArchive
-        {
-            Id = id,
-            DatabaseId = DatabaseOf(id),
-            SegmentSize = size,
-            Segments = segments,
-            Uploading = uploading,
-            Histories = histories,
-        };
-    }
-
-    private static int? HistoryIn(ReadOnlySpan<char> name)
-    {
-        const string Extension = ".history";
-        var digits = name.EndsWith(Extension) ? name[..^Extension.Length] : default;
-        return int.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var timeline)
-            ? timeline
-            : null;
-    }
-
-    // A repository host that lost power leaves short files. A file without an extension is not compressed, so it must
-    // be as long as the segment.
-    private static bool IsCutShort(ReadOnlySpan<char> name, long length, long segmentSize) =>
-        length == 0 || (!name.Contains('.') && length < segmentSize);
-
-    [GeneratedRegex(@"^(?<id>\d+(\.\d+)?-\d{1,9})/")]
-    private static partial Regex Folder();
-
-    // The segment's name, a dash and the SHA-1 of its content. The last, partial segment of an abandoned timeline has
-    // more text in between.
-    [GeneratedRegex("^[0-9A-F]{24}-[0-9a-f]{40}")]
-    private static partial Regex Archived();
 }

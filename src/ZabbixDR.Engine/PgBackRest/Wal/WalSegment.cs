@@ -47,6 +47,9 @@ internal readonly record struct WalSegment(int Timeline, long Number) : ICompara
     /// <summary>Whether PostgreSQL allows this segment size.</summary>
     public static bool IsSize(long size) => size is >= SmallestSize and <= LargestSize && long.IsPow2(size);
 
+    /// <summary>The number of segments whose names begin alike, and which share a folder of the archive.</summary>
+    public static long InFolder(long size) => High / size;
+
     /// <summary>Its name.</summary>
     public string Name(long size)
     {

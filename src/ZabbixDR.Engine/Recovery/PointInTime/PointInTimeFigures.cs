@@ -1,6 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -59,8 +60,9 @@ internal sealed class PointInTimeFigures(PointInTimeRequest request, RunHistory 
         }
 
         var repository = (Plan.First<VerifyTargetReachable>() as VerifyTargetReachable)?.Request.Repository;
-        var windows = await ReadRecoveryWindows
-            .RunAsync(deployment, repository, ReadRepositories.DefaultTimeLimit, cancellation).ConfigureAwait(false);
+        var windows = await ReadRecoveryWindows.InScopeAsync(
+            deployment, WalScope.Newest, (repository, null), ReadRepositories.DefaultTimeLimit, Task.FromResult,
+            cancellation).ConfigureAwait(false);
         var left = windows.Spans.Select(span => span.Window).Where(window => window.Timeline == OldTimeline)
             .Where(window => window.Branch != PgTimelineBranch.EarlierDatabase).MaxBy(window => window.ToLsn);
 

@@ -75,14 +75,11 @@ public sealed class RestoreTable
         }
 
         var options = request.Copy;
-        var windows = await ReadRecoveryWindows.RunAsync(
-            deployment, options.Repository, options.Set, ReadRepositories.DefaultTimeLimit, cancellation)
-            .ConfigureAwait(false);
         var search = new RecoverySearch(options.Target!, options.Set, options.Repository, options.Timeline)
         {
             IsForCopy = true,
         };
-        var path = await RecoveryJudge.RequireAsync(deployment, search, windows, isArchiving: false, cancellation)
+        var (windows, path) = await RecoveryJudge.RequireAsync(deployment, search, isArchiving: false, cancellation)
             .ConfigureAwait(false);
 
         // Only the copy tells the table's schema.

@@ -16,9 +16,10 @@ internal static class FindRecoveryPath
     public static async Task<(RecoveryPath Path, RecoveryLoss Loss)> RunAsync(
         DeploymentSession deployment, RecoverySearch search, bool isArchiving, CancellationToken cancellation)
     {
-        var listing = await ListAsync(deployment, search, cancellation).ConfigureAwait(false);
-        var (read, path) = await ChooseAsync(deployment, search, listing, isArchiving, cancellation)
-            .ConfigureAwait(false);
+        var (read, path) = await ReadRepositories.InScopeAsync(
+            search.ScopeIn(deployment),
+            scope => ListAsync(deployment, search, cancellation, scope),
+            listing => ChooseAsync(deployment, search, listing, isArchiving, cancellation)).ConfigureAwait(false);
         var use = await StanzaUse.ReadAsync(deployment, search, read.Read, path, cancellation).ConfigureAwait(false);
         var conflict = await FindConflictAsync(deployment, read.Read, cancellation).ConfigureAwait(false);
         path = path with { Use = use, Conflict = conflict };
@@ -49,10 +50,10 @@ internal static class FindRecoveryPath
     }
 
     public static async Task<RepositoriesRead> ListAsync(
-        DeploymentSession deployment, RecoverySearch search, CancellationToken cancellation)
+        DeploymentSession deployment, RecoverySearch search, CancellationToken cancellation, WalScope? scope = null)
     {
         var read = await ReadRepositories
-            .RunAsync(deployment, search.Repository, ReadRepositories.DefaultTimeLimit, cancellation)
+            .RunAsync(deployment, search.Repository, ReadRepositories.DefaultTimeLimit, cancellation, scope)
             .ConfigureAwait(false);
 
         if (search.IgnoresUnknownDatabase && read.Cluster.SystemIdentifier is { } found
@@ -95,7 +96,7 @@ internal static class FindRecoveryPath
     }
 
     // The operator should know where a recovery stops before agreeing to it. So its WAL is read first.
-    private static async Task<(RecoveryWindows, RecoveryPath)> ChooseAsync(
+    private static async Task<FoundPath> ChooseAsync(
         DeploymentSession deployment,
         RecoverySearch search,
         RepositoriesRead listing,
@@ -115,7 +116,7 @@ internal static class FindRecoveryPath
                 : null;
             if (unreadable is not { IsDamaged: true })
             {
-                return (read, path);
+                return new(read, path);
             }
 
             listing = read.Read.Without(path.Set.Repository, unreadable);

@@ -27,16 +27,18 @@ public static class ReadRecoveryWindows
     /// <exception cref="DrException"><c>SectionMissing</c>, and those of <see cref="ReadBackups"/>.</exception>
     public static Task<RecoveryWindows> RunAsync(
         DeploymentSession deployment, int? repository, TimeSpan timeLimit, CancellationToken cancellation) =>
-        RunAsync(deployment, repository, null, timeLimit, cancellation);
+        InScopeAsync(deployment, null, (repository, null), timeLimit, Task.FromResult, cancellation);
 
-    /// <summary>Reads the windows, and includes one backup set even if it is damaged.</summary>
-    public static async Task<RecoveryWindows> RunAsync(
-        DeploymentSession deployment, int? repository, string? set, TimeSpan timeLimit, CancellationToken cancellation)
-    {
-        var read = await ReadRepositories.RunAsync(deployment, repository, timeLimit, cancellation)
-            .ConfigureAwait(false);
-        return await ComputeAsync(deployment, read, [], set, cancellation).ConfigureAwait(false);
-    }
+    /// <summary>Does work with the windows, as <see cref="ReadRepositories.InScopeAsync"/> does.</summary>
+    internal static Task<T> InScopeAsync<T>(
+        DeploymentSession deployment, WalScope? scope, (int? Repository, string? Set) source, TimeSpan timeLimit,
+        Func<RecoveryWindows, Task<T>> work, CancellationToken cancellation, Predicate<T>? suffices = null)
+        where T : class => ReadRepositories.InScopeAsync(
+            scope,
+            part => ReadRepositories.RunAsync(deployment, source.Repository, timeLimit, cancellation, part),
+            async read => await work(await ComputeAsync(deployment, read, [], source.Set, cancellation)
+                .ConfigureAwait(false)).ConfigureAwait(false),
+            suffices);
 
     /// <summary>
     /// Reads the windows, and computes their expiry from pgBackRest's configuration instead of the topology. Only that
@@ -113,6 +115,11 @@ public static class ReadRecoveryWindows
         if (span is { IsPastRetention: true, Backups.Count: 1 } && span.Last.Number == first)
         {
             return new WindowEdge(stopped, null, $"the WAL after {set.Label} has expired");
+        }
+
+        if (archive.IsUnlisted(span.Last))
+        {
+            return new WindowEdge(stopped, null, $"the WAL after {set.Label} was not listed");
         }
 
         // archive-get serves only the database that is in the node's data directory.

@@ -21,17 +21,27 @@ public static class RecoveryJudge
     /// <param name="target">
     /// The target; <see cref="RecoveryTarget.Latest"/> means everything that was committed.
     /// </param>
+    /// <param name="source">The backup set, repository and timeline to use; null where any will do.</param>
+    /// <param name="timeLimit">The time limit for each repository listing.</param>
     /// <param name="cancellation">Cancels the check.</param>
-    /// <returns>The verdict. If the target is unreachable, it has the reason and a remedy.</returns>
+    /// <returns>
+    /// The verdict, with the reason and a remedy if the target is unreachable. And the repositories that were not read.
+    /// </returns>
     /// <exception cref="DrException">
     /// Those of <see cref="ReadRecoveryWindows"/>. The answer is then unknown.
     /// </exception>
-    public static async Task<PgRecoveryTarget> RunAsync(
-        DeploymentSession deployment, RecoveryTarget target, CancellationToken cancellation)
+    public static Task<TargetVerdict> RunAsync(
+        DeploymentSession deployment, RecoveryTarget target, (string? Set, int? Repository, int? Timeline) source,
+        TimeSpan timeLimit, CancellationToken cancellation)
     {
-        var windows = await ReadRecoveryWindows.RunAsync(
-            deployment, null, ReadRepositories.DefaultTimeLimit, cancellation).ConfigureAwait(false);
-        return await RunAsync(deployment, target, windows, null, null, cancellation).ConfigureAwait(false);
+        var (set, repository, timeline) = source;
+        var scope = new RecoverySearch(target, set, repository, timeline).ScopeIn(deployment);
+        return ReadRecoveryWindows.InScopeAsync(
+            deployment, scope, (repository, set), timeLimit, JudgeInAsync, cancellation, one => one.Target.IsReachable);
+
+        async Task<TargetVerdict> JudgeInAsync(RecoveryWindows windows) => new(
+            await RunAsync(deployment, target, windows, set, timeline, cancellation).ConfigureAwait(false),
+            windows.Failures);
     }
 
     /// <summary>
@@ -74,14 +84,14 @@ public static class RecoveryJudge
     /// <exception cref="DrException">
     /// <c>RecoveryTargetUnreachable</c>, <c>RecoveryPathAmbiguous</c>, and those of <see cref="ReadRecoveryWindows"/>.
     /// </exception>
-    internal static async Task<RecoveryPath> RequireAsync(
-        DeploymentSession deployment, RecoverySearch search, bool isArchiving, CancellationToken cancellation)
-    {
-        var windows = await ReadRecoveryWindows.RunAsync(
-            deployment, search.Repository, search.Set, ReadRepositories.DefaultTimeLimit, cancellation)
-            .ConfigureAwait(false);
-        return await RequireAsync(deployment, search, windows, isArchiving, cancellation).ConfigureAwait(false);
-    }
+    internal static Task<FoundPath> RequireAsync(
+        DeploymentSession deployment, RecoverySearch search, bool isArchiving, CancellationToken cancellation) =>
+        ReadRecoveryWindows.InScopeAsync(
+            deployment, search.ScopeIn(deployment), (search.Repository, search.Set), ReadRepositories.DefaultTimeLimit,
+            async windows => new FoundPath(
+                windows,
+                await RequireAsync(deployment, search, windows, isArchiving, cancellation).ConfigureAwait(false)),
+            cancellation);
 
     /// <summary>Does the same with windows that were already read.</summary>
     internal static async Task<RecoveryPath> RequireAsync(
@@ -123,6 +133,11 @@ public static class RecoveryJudge
         var verdict = isNamed
             ? await FindInWalAsync(deployment, search, windows, path, archiving, cancellation).ConfigureAwait(false)
             : path.Choose();
+        if (verdict.Path is { } found && !windows.HasListed(found, search.Target))
+        {
+            return RecoveryVerdict.Ambiguous("not all of its WAL was listed", "Run the command again.");
+        }
+
         var commits = Commits(deployment, windows, cancellation);
         var verified = await new VerifyPath(windows, path, commits).RunAsync(search, verdict).ConfigureAwait(false);
         return search.Target.Kind == RecoveryTargetKind.Latest && verified.Path is { Gap: null } chosen
@@ -146,8 +161,7 @@ public static class RecoveryJudge
 
         // A plan and its steps ask for the same commit. After a recovery, another transaction can have its number.
         // So the position at which it was seen is only tried first, and never decides between timelines.
-        var verdict = search is { Commit: null, Timeline: not null }
-            && xid is not null && deployment.SeenCommits.TryGetValue(xid.Value, out var seen)
+        var verdict = search is { Commit: null, Timeline: not null } && search.SeenIn(deployment) is { } seen
             ? await FindAsync(search with { Commit = seen }).ConfigureAwait(false)
             : null;
         verdict ??= await FindAsync(search).ConfigureAwait(false);

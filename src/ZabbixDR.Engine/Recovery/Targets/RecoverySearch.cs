@@ -1,3 +1,7 @@
+using System.Globalization;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.PgBackRest.Wal;
+
 namespace ZabbixDR.Engine.Recovery.Targets;
 
 /// <summary>A recovery target, and the restrictions on the path to it.</summary>
@@ -39,4 +43,19 @@ internal sealed record RecoverySearch(RecoveryTarget Target, string? Set, int? R
     /// it tells nothing about the timeline and the backups that fit.
     /// </summary>
     public bool IgnoresUnknownDatabase { get; init; }
+
+    /// <summary>The WAL that the path will probably need; null if it may need any.</summary>
+    public WalScope? ScopeIn(DeploymentSession deployment) => StopsAtGap ? null : new()
+    {
+        Set = Set,
+        Time = Target.AsTime ?? Near,
+        Lsn = Target.AsLsn ?? Commit ?? SeenIn(deployment),
+        IsEndOfSet = Target.Kind == RecoveryTargetKind.Immediate,
+    };
+
+    /// <summary>Where this session has seen the commit of the target's transaction.</summary>
+    public PgLsn? SeenIn(DeploymentSession deployment) => Target.Kind == RecoveryTargetKind.Xid
+        && deployment.SeenCommits.TryGetValue(uint.Parse(Target.Value!, CultureInfo.InvariantCulture), out var seen)
+            ? seen
+            : null;
 }

@@ -46,6 +46,25 @@ public sealed record RecoveryWindows(
     internal WindowSpan? SpanOf(RecoveryPath path) => SpansOf(path.Set)
         .FirstOrDefault(span => span.Window.Timeline == path.Timeline && span.Window.Sets.Contains(path.Set.Label));
 
+    /// <summary>Whether all WAL of a path was listed, up to a segment that was archived after its target.</summary>
+    internal bool HasListed(RecoveryPath path, RecoveryTarget target)
+    {
+        if (!Read.IsPartial || path.Gap is not null || SpanOf(path) is not { Archive: var archive } span)
+        {
+            return !Read.IsPartial;
+        }
+
+        var stop = PgLsn.Parse(path.Set.LsnStop!);
+        var end = target.Kind == RecoveryTargetKind.Immediate ? stop : path.At ?? target.AsLsn;
+        var unlisted = VerifySegments.Of(span, path, target)
+            .TakeWhile(segment => !(segment.Number > end?.Position / archive.SegmentSize))
+            .FirstOrDefault(segment => archive.IsUnlisted(segment) || IsAfterTarget(segment));
+        return !archive.IsUnlisted(unlisted);
+
+        bool IsAfterTarget(WalSegment segment) => segment.Number > stop.Position / archive.SegmentSize
+            && archive.Segments.GetValueOrDefault(segment)?.Time > target.AsTime?.AddMinutes(1);
+    }
+
     /// <summary>The window that reaches furthest along a path; null if none ends on its timeline.</summary>
     internal WindowSpan? LastSpanOf(RecoveryPath path) =>
         SpansOf(path.Set).Where(span => span.Window.Timeline == path.Timeline).MaxBy(span => span.Window.ToLsn);

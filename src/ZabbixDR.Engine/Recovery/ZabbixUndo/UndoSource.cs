@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Targets;
 
@@ -17,28 +18,37 @@ internal sealed record UndoSource(ZabbixWriter Writer, UndoOptions Options, Reco
         var (set, repository) = (options.Copy.Set, options.Copy.Repository);
         var reads = new SharedReads();
         await using var ending = reads.ConfigureAwait(false);
-        var windows = await reads.Start(() => ReadRecoveryWindows.RunAsync(
-            writer.Deployment, repository, set, ReadRepositories.DefaultTimeLimit, cancellation)).ConfigureAwait(false);
         var paths = new List<RecoveryPath>();
-        foreach (var one in targets)
+        var scope = new WalScope { Set = set, Time = targets.Min(one => one.Time), IsToEnd = targets.Count > 1 };
+        var source = await reads.Start(() => ReadRecoveryWindows.InScopeAsync(
+            writer.Deployment, scope, (repository, set), ReadRepositories.DefaultTimeLimit, FindInAsync, cancellation))
+            .ConfigureAwait(false);
+        return (source, paths);
+
+        async Task<UndoSource> FindInAsync(RecoveryWindows windows)
         {
-            progress?.Report(new OperationProgress($"Finding transaction {one.Xid} in the archive"));
-
-            // A timeline that the cluster has left may have a transaction with this number too.
-            var target = RecoveryTarget.ToTransaction(one.Xid, exclusive: true);
-            var search = new RecoverySearch(target, set, repository, one.Timeline ?? writer.Timeline)
+            paths.Clear();
+            foreach (var one in targets)
             {
-                Near = one.Time,
-                Commit = one.Commit,
-                IsRecent = one.Commit is null
-                    && windows.Windows.All(window => window.UpperEdge < one.Time?.AddSeconds(1)),
-                IsOneOfSeveral = targets.Count > 1,
-            };
-            paths.Add(await reads.Start(() => RecoveryJudge.RequireAsync(
-                writer.Deployment, search, windows, isArchiving: false, cancellation)).ConfigureAwait(false));
-        }
+                progress?.Report(new OperationProgress($"Finding transaction {one.Xid} in the archive"));
 
-        return (new UndoSource(writer, options, windows), paths);
+                // A timeline that the cluster has left may have a transaction with this number too.
+                var target = RecoveryTarget.ToTransaction(one.Xid, exclusive: true);
+                var search = new RecoverySearch(target, set, repository, one.Timeline ?? writer.Timeline)
+                {
+                    Near = one.Time,
+                    Commit = one.Commit,
+                    IsRecent = one.Commit is null
+                        && windows.Windows.All(window => window.UpperEdge < one.Time?.AddSeconds(1)),
+                    IsOneOfSeveral = targets.Count > 1,
+                };
+                paths.Add(await RecoveryJudge
+                    .RequireAsync(writer.Deployment, search, windows, isArchiving: false, cancellation)
+                    .ConfigureAwait(false));
+            }
+
+            return new UndoSource(writer, options, windows);
+        }
     }
 
     /// <summary>A copy of Zabbix's configuration, and of some tables of values.</summary>

@@ -96,12 +96,13 @@ public sealed class TestPgRecoveryTargetCommand : RecoveryTargetCmdlet
             Deployment.SeenCommits[Transaction.Xid] = Transaction.Lsn;
         }
 
-        var windows = await ReadRecoveryWindows.RunAsync(Deployment, repository, set, Timeout, cancellation);
-        foreach (var failure in windows.Failures)
+        var verdict = await RecoveryJudge.RunAsync(
+            Deployment, target, (set, repository, timeline), Timeout, cancellation);
+        foreach (var failure in verdict.Failures)
         {
             WriteFailure(failure);
         }
 
-        WriteObject(await RecoveryJudge.RunAsync(Deployment, target, windows, set, timeline, cancellation));
+        WriteObject(verdict.Target);
     }
 }

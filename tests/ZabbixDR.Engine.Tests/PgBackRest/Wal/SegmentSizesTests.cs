@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.PgBackRest.Wal;
@@ -62,8 +61,9 @@ public sealed class SegmentSizesTests : IDisposable
     }
 
     private Task<RepositoryContent> ReadAsync() =>
-        new RepositoryReader(new PgBackRestCommands("zabbix", "postgres", null), new Here(_programs)).ReadAsync(
-            1, new ArchivedCluster().Set("full", 1, 0, 0).Content().Backups, TimeSpan.FromMinutes(1), default);
+        new RepositoryReader(new PgBackRestCommands("zabbix", "postgres", null), new StandInNode(_programs))
+            .ReadAsync(
+                1, new ArchivedCluster().Set("full", 1, 0, 0).Content().Backups, TimeSpan.FromMinutes(1), default);
 
     private void Archive(string extension, string packer, int size)
     {
@@ -86,27 +86,5 @@ public sealed class SegmentSizesTests : IDisposable
             *) echo {{First}}-{{Sum}}{{extension}} ;;
             esac
             """);
-    }
-
-    private sealed class Here(StandInPrograms programs) : INode
-    {
-        public DrTopologyNode Definition { get; } = new("db", "A", "local", 22, [NodeRole.Postgres]);
-
-        public Task<CommandResult> RunAsync(ObservingCommand command, CancellationToken cancellation)
-        {
-            var (code, output, error) = programs.Run(["env", command.Program, .. command.Arguments]);
-            return Task.FromResult(new CommandResult(code, output, error));
-        }
-
-        public Task<CommandResult> RunAsync(
-            ObservingCommand command, Action<string> onLine, CancellationToken cancellation) =>
-            throw new NotSupportedException();
-
-        public Task<CommandResult> RunAsync(
-            ObservingCommand command, Stream destination, CancellationToken cancellation) =>
-            throw new NotSupportedException();
-
-        public Task<Stream> ConverseAsync(ObservingCommand command, CancellationToken cancellation) =>
-            throw new NotSupportedException();
     }
 }

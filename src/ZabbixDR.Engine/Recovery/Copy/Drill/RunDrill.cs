@@ -67,16 +67,14 @@ public sealed class RunDrill
     {
         // Throws SectionMissing if the topology lacks one of them.
         _ = (deployment.Postgres, deployment.PgBackRest);
-        var windows = await ReadRecoveryWindows.RunAsync(
-            deployment, request.Repository, request.Set, ReadRepositories.DefaultTimeLimit, cancellation)
-            .ConfigureAwait(false);
-        var search = request.Target is null ? RandomDrillTarget.Choose(windows, request, Random.Shared) : null;
-        search ??= new RecoverySearch(
-            request.Target ?? new RecoveryTarget(RecoveryTargetKind.Immediate, null, IsExclusive: false),
-            request.Set, request.Repository, request.Timeline);
-        search = search with { IsForCopy = true };
-        var path = await RecoveryJudge.RequireAsync(deployment, search, windows, isArchiving: false, cancellation)
-            .ConfigureAwait(false);
+        var end = new RecoveryTarget(RecoveryTargetKind.Immediate, null, IsExclusive: false);
+        var given = new RecoverySearch(request.Target ?? end, request.Set, request.Repository, request.Timeline);
+        var search = given;
+
+        // A random target may be in any window.
+        var (windows, path) = await ReadRecoveryWindows.InScopeAsync(
+            deployment, request.Target is null ? null : given.ScopeIn(deployment), (request.Repository, request.Set),
+            ReadRepositories.DefaultTimeLimit, FindAsync, cancellation).ConfigureAwait(false);
         var target = path.TargetFor(search.Target);
 
         // Most of a week's WAL rewrites pages that exist. Counted as growth, it would refuse drills that fit.
@@ -92,6 +90,14 @@ public sealed class RunDrill
             Zabbix = zabbix,
         };
         return new RunDrill(deployment, script, windows);
+
+        async Task<FoundPath> FindAsync(RecoveryWindows read)
+        {
+            var random = request.Target is null ? RandomDrillTarget.Choose(read, request, Random.Shared) : null;
+            search = (random ?? given) with { IsForCopy = true };
+            return new(read, await RecoveryJudge.RequireAsync(deployment, search, read, false, cancellation)
+                .ConfigureAwait(false));
+        }
     }
 
     private static async Task<(CopyPlace Place, ZabbixTrial? Zabbix)> FindPlaceAsync(

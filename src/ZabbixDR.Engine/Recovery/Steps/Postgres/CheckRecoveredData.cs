@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Targets;
@@ -215,7 +216,7 @@ internal record CheckRecoveredData : StandaloneServerStep
         {
             var content = await Deployment.PgBackRest.ReadAsync(Seen, number, cancellation).ConfigureAwait(false);
             var listed = await Deployment.PgBackRest
-                .ListAsync(Seen, number, content, ReadRepositories.DefaultTimeLimit, cancellation)
+                .ListAsync(Seen, number, content, ReadRepositories.DefaultTimeLimit, cancellation, WalScope.Newest)
                 .ConfigureAwait(false);
             check = check with { Archive = listed.Archives.FirstOrDefault(one => one.DatabaseId == DatabaseId) };
             if (check.Archive is null)

@@ -4,6 +4,8 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.PgBackRest.Repository;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 
@@ -52,7 +54,12 @@ public static class FindTransactions
         var limit = search.TimeLimit < ReadRepositories.DefaultTimeLimit
             ? search.TimeLimit
             : ReadRepositories.DefaultTimeLimit;
-        var read = await ReadRepositories.RunAsync(deployment, search.Repository, limit, cancellation)
+        var scope = new WalScope { Time = search.After.AddMinutes(-2), IsToEnd = true };
+        var read = await ReadRepositories.InScopeAsync(
+            search.Timeline is null ? scope : null,
+            part => ReadRepositories.RunAsync(deployment, search.Repository, limit, cancellation, part),
+            Task.FromResult,
+            listed => listed.Repositories.All(content => FindWal(content, listed, search) is { IsWhole: true }))
             .ConfigureAwait(false);
         var wal = Choose(read, search);
         foreach (var failure in read.Failures)
@@ -135,7 +142,7 @@ public static class FindTransactions
     private static WalToRead Choose(RepositoriesRead read, TransactionSearch search)
     {
         var found = read.Repositories
-            .Select(content => WalToRead.Find(content, search.Timeline, read.Cluster, search.After))
+            .Select(content => FindWal(content, read, search))
             .OfType<WalToRead>()
             .OrderBy(wal => wal.Stretches.Count == 0)
             .ThenBy(wal => wal.BeginsThere)
@@ -144,6 +151,9 @@ public static class FindTransactions
             .ThenBy(wal => wal.Repository);
         return found.FirstOrDefault() ?? throw (read.Failures is [var failure, ..] ? failure : WalNotArchived(search));
     }
+
+    private static WalToRead? FindWal(RepositoryContent content, RepositoriesRead read, TransactionSearch search) =>
+        WalToRead.Find(content, search.Timeline, read.Cluster, search.After);
 
     private static async Task<(INode Node, string Bin)> NodeAsync(
         DeploymentSession deployment, TransactionSearch search, RepositoriesRead read, CancellationToken cancellation)

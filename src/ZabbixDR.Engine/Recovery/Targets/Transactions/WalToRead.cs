@@ -26,6 +26,9 @@ internal sealed record WalToRead(
         ? 0
         : Stretches[^1].Last - Stretches[0].First + 1 - Stretches.Sum(stretch => stretch.Count);
 
+    /// <summary>Whether all WAL since the given time is there.</summary>
+    public bool IsWhole => !BeginsThere && Missing == 0;
+
     /// <summary>
     /// Finds the WAL. A segment is archived after its last commit, so the first segment that was archived at or after
     /// the given time can contain the first commit. One more segment before it is included, for transactions that began
