@@ -80,23 +80,30 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
         var times = transactions.Select(one => one.Time).OfType<DateTimeOffset>().ToList();
         var condition = times.Count == transactions.Count ? Between(times.Min(), times.Max()) : "TRUE";
         var numbers = $"ARRAY[{string.Join(',', transactions.Select(one => one.Xid))}]";
-        var lines = await QueryAsync(condition, numbers, withDetails: true, cancellation).ConfigureAwait(false);
-        return WithDetails(lines).ToLookup(one => one.Entry.Xid);
+        var (entries, _) = await QueryAsync(condition, numbers, withDetails: true, cancellation).ConfigureAwait(false);
+        return entries.ToLookup(one => one.Entry.Xid);
     }
 
     /// <summary>Reads what users have added, updated and deleted since a time. The server has no address.</summary>
-    public async Task<(IReadOnlyList<DetailedAuditEntry> Entries, bool IsOff)> OfUsersAsync(
+    public Task<(IReadOnlyList<DetailedAuditEntry> Entries, bool IsOff)> OfUsersAsync(
         DateTimeOffset since, CancellationToken cancellation)
     {
         var condition = string.Create(
             CultureInfo.InvariantCulture, $"clock >= {since.ToUnixTimeSeconds()} AND action <= 2 AND ip <> ''");
-        var lines = await QueryAsync(condition, "NULL", withDetails: true, cancellation).ConfigureAwait(false);
-        return ([.. WithDetails(lines)], lines.Contains("false"));
+        return QueryAsync(condition, "NULL", withDetails: true, cancellation);
     }
 
-    private static IEnumerable<DetailedAuditEntry> WithDetails(IEnumerable<string> lines) =>
-        lines.Where(line => line.StartsWith('{')).Select(line => new DetailedAuditEntry(
-            Parse(line), $"{JsonSerializer.Deserialize<JsonElement>(line).GetProperty("Details")}"));
+    /// <summary>How many objects went with some deleted hosts, if each host of a request had as many.</summary>
+    public async Task<int> EstimateObjectsAsync(List<ZabbixAuditEntry> hosts, CancellationToken cancellation)
+    {
+        var sets = string.Join(',', hosts.Select(entry => entry.RecordSet).Distinct().Select(SqlText.Literal));
+        var query = $"SELECT (count(*) * {hosts.Count} / greatest(count(*) FILTER (WHERE {Deletions}), 1))::text "
+            + $"FROM {schema.Quoted}.auditlog WHERE recordsetid IN ({sets}) "
+            + $"AND {Between(hosts.Min(entry => entry.Time), hosts.Max(entry => entry.Time))}";
+        var lines = await new OwnerQuery(primary, server, schema).SelectAsync(query, cancellation)
+            .ConfigureAwait(false);
+        return int.Parse(lines[^1], CultureInfo.InvariantCulture);
+    }
 
     // Beyond ASCII, PostgreSQL and PowerShell may differ in the case of a letter. So only the plain start counts.
     private static string MayMatch(string column, IEnumerable<string> patterns) => string.Join(
@@ -110,23 +117,47 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
         CultureInfo.InvariantCulture,
         $"clock BETWEEN {(first - s_margin).ToUnixTimeSeconds()} AND {(last + s_margin).ToUnixTimeSeconds()}");
 
-    private static ZabbixAuditEntry Parse(string line) =>
-        JsonSerializer.Deserialize<ZabbixAuditEntry>(SafeText.OfJson(line))!;
-
     private async Task<AuditEntries> ReadAsync(string condition, string transactions, CancellationToken cancellation)
     {
-        var lines = await QueryAsync(condition, transactions, withDetails: false, cancellation).ConfigureAwait(false);
-        var entries = lines.Where(line => line.StartsWith('{')).Select(Parse);
-        return new AuditEntries([.. entries], IsOff: lines.Contains("false"));
+        var (entries, isOff) = await QueryAsync(condition, transactions, withDetails: false, cancellation)
+            .ConfigureAwait(false);
+        return new AuditEntries([.. entries.Select(one => one.Entry)], isOff);
     }
 
-    private Task<IReadOnlyList<string>> QueryAsync(
+    private async Task<(IReadOnlyList<DetailedAuditEntry> Entries, bool IsOff)> QueryAsync(
         string condition, string transactions, bool withDetails, CancellationToken cancellation)
     {
         var variables = $"SELECT {SqlText.Literal(condition)} AS condition, "
             + $"{SqlText.Literal(transactions)} AS transactions, '{withDetails}' AS with_details \\gset\n";
-        return new OwnerQuery(primary, server, schema)
-            .RunAsync("the search in Zabbix's audit log", variables + s_script, cancellation);
+        var (entries, texts, isOff) = (new List<DetailedAuditEntry>(), new Dictionary<string, string>(), false);
+        await new OwnerQuery(primary, server, schema)
+            .RunAsync("the search in Zabbix's audit log", variables + s_script, Add, cancellation)
+            .ConfigureAwait(false);
+        return (entries, isOff);
+
+        void Add(string line)
+        {
+            isOff |= line == "false";
+            if (line.StartsWith('{'))
+            {
+                var entry = JsonSerializer.Deserialize<ZabbixAuditEntry>(SafeText.OfJson(line))!;
+                var details = withDetails
+                    ? $"{JsonSerializer.Deserialize<JsonElement>(line).GetProperty("Details")}"
+                    : "";
+                entries.Add(new(
+                    entry with
+                    {
+                        User = Shared(entry.User),
+                        Address = Shared(entry.Address),
+                        Name = Shared(entry.Name),
+                        RecordSet = Shared(entry.RecordSet),
+                    },
+                    Shared(details)));
+            }
+        }
+
+        // A mass operation has an entry for each item, with much the same texts.
+        string Shared(string text) => texts.TryAdd(text, text) ? text : texts[text];
     }
 }
 

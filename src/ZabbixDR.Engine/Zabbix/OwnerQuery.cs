@@ -45,8 +45,16 @@ internal sealed class OwnerQuery(INode primary, PostgresSettings server, ZabbixS
     /// <param name="cancellation">Ends the wait.</param>
     public async Task<IReadOnlyList<string>> RunAsync(string title, string preparation, CancellationToken cancellation)
     {
+        var lines = new List<string>();
+        await RunAsync(title, preparation, lines.Add, cancellation).ConfigureAwait(false);
+        return lines;
+    }
+
+    /// <summary>The same, and passes on each line as it arrives.</summary>
+    public Task RunAsync(string title, string preparation, Action<string> onLine, CancellationToken cancellation)
+    {
         // Through standard input: a list of ids can be too long for an argument.
         var psql = new Psql(server).WithScript(title, schema.SetVariable + preparation + s_script, s_limit);
-        return [.. (await primary.RunAsync(psql.ToObserving(), cancellation).ConfigureAwait(false)).Lines];
+        return primary.RunAsync(psql.ToObserving(), onLine, cancellation);
     }
 }

@@ -22,6 +22,9 @@ internal static partial class TableKinds
     // What the server has noted for an object. It comes back with the object, and is removed with it.
     private const string Recorded = "_rt(data|name)$|^(dservices|lld_macro_export)$";
 
+    // What the server updates while it stores values, evaluates triggers and polls.
+    private const string Busy = "^(triggers|interface|host_inventory)$|_rtdata$";
+
     /// <summary>The tables that nearly each restore reads or writes. Only its copy tells the others.</summary>
     public static IReadOnlyList<string> Usual { get; } =
     [
@@ -30,9 +33,9 @@ internal static partial class TableKinds
         Tasks, "ids", "actions", "dbversion", "item_discovery", "host_discovery",
     ];
 
-    /// <summary>The lines of a script that set psql's variables unsearched, recorded and usual.</summary>
+    /// <summary>The lines of a script that set psql's variables unsearched, recorded, busy and usual.</summary>
     public static string SetVariables { get; } =
-        $"SELECT '{Unsearched}' AS unsearched, '{Recorded}' AS recorded, "
+        $"SELECT '{Unsearched}' AS unsearched, '{Recorded}' AS recorded, '{Busy}' AS busy, "
         + $"'{{{string.Join(',', Usual)}}}' AS usual \\gset\n";
 
     /// <summary>A condition on pg_class for the tables whose rows are restored.</summary>

@@ -4,7 +4,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Recovery.Targets.Transactions;
 using ZabbixDR.Engine.Recovery.ZabbixUndo.Values;
-using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.ZabbixUndo;
 
@@ -76,8 +76,14 @@ public static class RestoreHost
         }
 
         QuestionPart[] notes = [find.Namesakes, find.Renames];
+        var deletions = mistakes.SelectMany(mistake => mistake.Deletions).ToList();
+        var objects = deletions.Count == 0 || options.IsValuesOnly
+            ? 0
+            : await new AuditLog(writer.Primary, writer.Server, writer.Schema)
+                .EstimateObjectsAsync(deletions, cancellation).ConfigureAwait(false);
         return await new ZabbixUndo<ZabbixHostRestore>(source, parts, (part, time) => ResultOf(writer, part, time))
-            .PlanAsync(copy => Ask(source, mistakes, [.. notes, .. copy]), mayHaveValues: true, clock, cancellation)
+            .PlanAsync(
+                copy => Ask(source, mistakes, objects, [.. notes, .. copy]), mayHaveValues: true, clock, cancellation)
             .ConfigureAwait(false);
     }
 
@@ -127,7 +133,8 @@ public static class RestoreHost
         };
     }
 
-    private static UserQuestion Ask(UndoSource source, IReadOnlyList<HostMistake> mistakes, QuestionPart[] copy)
+    private static UserQuestion Ask(
+        UndoSource source, IReadOnlyList<HostMistake> mistakes, int objects, QuestionPart[] copy)
     {
         var deletions = mistakes.SelectMany(mistake => mistake.Deletions).ToList();
         var actions = mistakes.Where(mistake => mistake.Deletions.Count == 0).Select(mistake => mistake.Action);
@@ -154,7 +161,7 @@ public static class RestoreHost
                 new("Before", before),
                 .. copy,
                 new("Into", $"database {source.Writer.Server.Database} on {source.Writer.Primary.Name}"),
-                .. QuestionPart.Essentials("nothing", "all later changes", PlanOutline.NoDowntime, rollback),
+                .. QuestionPart.Essentials("nothing", "all later changes", UndoDowntime.Of(objects), rollback),
             ],
         };
     }

@@ -64,7 +64,10 @@ internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema 
             if (mistakes.Count > 1)
             {
                 var tables = JsonSerializer.Serialize(mistakes.SelectMany(one => one.Rows.Tables).Distinct());
-                begin += $"SELECT {SqlText.Literal(tables)} AS touched \\gset\n{s_lockTables}";
+                var onlyDeleted = mistakes.All(one => one.Mistake is not ZabbixChange change
+                    || (change.Entries is [_, ..] all && all.All(it => it.Entry.Action == ZabbixAuditAction.Delete)));
+                begin += $"\\set only_deleted {onlyDeleted}\nSELECT {SqlText.Literal(tables)} AS touched \\gset\n"
+                    + s_lockTables;
             }
 
             await transaction.SendAsync(begin, stop).ConfigureAwait(false);

@@ -56,6 +56,10 @@ SELECT DISTINCT referred FROM chosen JOIN refs USING (id) JOIN deleted hg ON hg.
 ANALYZE chosen, concerned;
 CREATE OR REPLACE TEMP VIEW missing AS SELECT * FROM deleted JOIN chosen USING (id) WHERE NOT is_there;
 
+-- The tables with existing rows that may be changed or removed. The others only get new rows.
+CREATE OR REPLACE TEMP VIEW overwritten AS
+SELECT relname FROM inserted UNION SELECT relname FROM deleted JOIN chosen USING (id) WHERE is_there;
+
 CREATE OR REPLACE TEMP VIEW impossible (problem, is_all) AS
 SELECT format('Host %s cannot come back without the host or rule that discovered it. Restore that first.',
     content->>'host'), NOT EXISTS (SELECT FROM chosen WHERE id = ANY (:'wanted'::int[]))

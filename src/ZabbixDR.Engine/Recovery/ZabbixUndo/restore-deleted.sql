@@ -6,8 +6,18 @@ SET LOCAL lock_timeout = '10s';
 DELETE FROM refs WHERE kind = 'own' OR id NOT IN (TABLE chosen);
 DELETE FROM keys WHERE key NOT IN (SELECT key FROM refs);
 DELETE FROM tables WHERE number NOT IN (SELECT number FROM deleted JOIN chosen USING (id));
-SELECT format('LOCK TABLE %s IN SHARE ROW EXCLUSIVE MODE', relation) FROM tables ORDER BY number \gexec
-SELECT DISTINCT format('LOCK TABLE %s IN SHARE ROW EXCLUSIVE MODE', target::regclass) FROM keys \gexec
+SELECT format('LOCK TABLE %s IN SHARE ROW EXCLUSIVE MODE', relation) FROM tables
+WHERE relname !~ :'busy' OR relname IN (TABLE overwritten) ORDER BY number \gexec
+SELECT DISTINCT format('LOCK TABLE %s IN SHARE ROW EXCLUSIVE MODE', target::regclass) FROM keys
+WHERE parent !~ :'busy' \gexec
+
+-- Monitoring would stop for a lock on a busy table. There, the rows that are referred to get the lock of a foreign key.
+SELECT format(
+    'SELECT FROM (SELECT FROM %1$s there, refs, jsonb_populate_record(NULL::%1$s, refs.value) sought '
+        || 'WHERE refs.key = %3$s AND refs.is_there AND %2$s FOR KEY SHARE OF there) held HAVING count(*) < 0',
+    target::regclass, (SELECT string_agg(format('there.%1$I = sought.%1$I', name), ' AND ') FROM unnest(targets) name),
+    key)
+FROM keys WHERE parent ~ :'busy' \gexec
 
 -- Zabbix keeps names and keys unique, except those of host prototypes (flag 2). Its database does not see to that.
 -- The proxies of Zabbix 6.0 (status 5 and 6) have names of their own.

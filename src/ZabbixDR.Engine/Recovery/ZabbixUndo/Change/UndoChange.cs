@@ -126,7 +126,7 @@ public static class UndoChange
             ? QuestionPart.Essentials("nothing", "all other values", PlanOutline.NoDowntime, "none: added values stay")
             : QuestionPart.Essentials(
                 $"what {these} changed", "all later changes, unless -Force overwrites a conflict",
-                PlanOutline.NoDowntime,
+                UndoDowntime.Of(changes.Sum(change => change.Entries.Count)),
                 "a failure before the commit changes nothing. Afterwards, you can repeat the change in Zabbix");
         return new($"{headline} {parts[^1].Path.CommittedAt:u}", question)
         {

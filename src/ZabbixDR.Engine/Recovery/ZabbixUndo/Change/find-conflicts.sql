@@ -2,7 +2,7 @@
 -- line names no value, since it may be a secret. Changes only temporary tables.
 SET LOCAL lock_timeout = '10s';
 SELECT format('LOCK TABLE %s IN SHARE ROW EXCLUSIVE MODE', relation) FROM tables
-WHERE relname IN (SELECT relname FROM inserted UNION SELECT relname FROM deleted JOIN chosen USING (id))
+WHERE relname IN (TABLE overwritten UNION SELECT relname FROM missing WHERE relname !~ :'busy')
 ORDER BY number \gexec
 
 INSERT INTO present
