@@ -87,16 +87,26 @@ internal static class CommandLine
 
     private static Command Up()
     {
+        var large = new Option<string?>("--large")
+        {
+            Description = "Fills the generation single with 20,000 hosts and years of data, or with a tenth of that.",
+        }.AcceptOnlyFromAmong("full", "tenth");
         var command = new Command(
             "up", "Brings a lab up, or completes one that is half up; what it needs and is missing is made.")
         {
-            GenerationName, Etcd3Site, Servers,
+            GenerationName, Etcd3Site, Servers, large,
         };
         command.SetAction(async (parsed, cancellation) =>
         {
             var phases = Phases.OnConsole();
             var plan = PlanOf(parsed);
             var lab = await Lifecycle.UpAsync(plan, phases, cancellation);
+            if (parsed.GetValue(large) is { } size)
+            {
+                if (!File.Exists(Repository.StagedModule)) await Repository.StageModuleAsync(cancellation);
+                await new LargeLab(lab, size == "full" ? 1 : 10).FillAsync(phases, cancellation);
+            }
+
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
                 $"Lab {plan.Name} is up after {phases.Total.TotalSeconds:0} s; topology file: {lab.TopologyFile}"));

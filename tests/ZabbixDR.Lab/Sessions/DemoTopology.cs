@@ -11,7 +11,7 @@ internal static class DemoTopology
     private const string KeyFile = "configuration.key";
 
     // The management host is the developer's machine. Timers there would outlive the lab.
-    private const string Schedule =
+    public const string Schedule =
         """
 
         # These jobs would run on this machine, and the demo installs nothing here.
