@@ -35,7 +35,7 @@ if (args is ["--help"] or ["-h"])
         failover, site, cluster, the searches and those of undo reset it. undo-values needs the generation reference.
         readiness-single also needs a lab with the name and the generation single. host-files is the first part
         of configuration, and runs on a lab of any generation. replay, replay-s3 and replay-growth need the generation
-        single, and reset the lab.
+        single, and reset the lab. size needs the labs tenth and full, filled by up --large, and runs only if named.
 
           --only A[,B]     those only; all by default
           --rounds N       how many pairs of runs; 5 by default, and one before that is thrown away
@@ -46,6 +46,7 @@ if (args is ["--help"] or ["-h"])
           --checkout PATH  edit: another checkout to compare with, after dotnet restore
           --wal N          the searches and replays: how many MB of WAL they read; 2000 by default. The searches
                            also read a tenth of it, and replay-growth half of it and five times as much
+          --steps A[,B]    size: only the rows whose names contain one of these texts
           --xfs            recovery: the data is moved to XFS first, which has reflinks
         """);
     return 0;
@@ -84,13 +85,14 @@ foreach (var (name, run) in new (string, Func<int, Task<bool>>)[]
     ("failover", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new QuorumLost(lab))),
     ("site", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new SiteReplaced(lab))),
     ("cluster", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new EverythingLost(lab))),
+    ("size", _ => SizeBenchmark.RunAsync(Option("--steps")?.Split(','))),
     ("info", InfoBenchmark.RunAsync),
     ("ssh", NodeBenchmark.RunAsync),
     ("edit", rounds => ContributorBenchmark.EditAsync(rounds, Option("--checkout"))),
     ("quick", ContributorBenchmark.QuickAsync),
 })
 {
-    if (only is null || only.Contains(name, StringComparer.OrdinalIgnoreCase))
+    if (only?.Contains(name, StringComparer.OrdinalIgnoreCase) ?? name != "size")
     {
         try
         {
