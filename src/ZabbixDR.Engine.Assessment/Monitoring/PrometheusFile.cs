@@ -42,7 +42,9 @@ public static class PrometheusFile
             }
 
             var samples = SamplesOf(report).ToList();
-            var old = report.Summary is null && File.Exists(path) ? File.ReadAllLines(path) : [];
+            var old = report.Summary is null && File.Exists(path)
+                ? SmallFile.ReadLines(path, SmallFile.OwnFileLimit).Where(line => line.Length > 0)
+                : [];
             WholeFile.Write(path, Encoding.UTF8.GetBytes(TextOf(samples, old)), replace: true, ModeOf(path));
             return report.Delivered(DrMetricReceiver.Prometheus, path) with { ValueCount = samples.Count };
         }

@@ -81,7 +81,7 @@ internal sealed class VerdictHook(string command, string stateFile)
     {
         try
         {
-            return JsonSerializer.Deserialize<Told>(File.ReadAllBytes(stateFile), s_json);
+            return JsonSerializer.Deserialize<Told>(SmallFile.ReadBytes(stateFile, SmallFile.OwnFileLimit), s_json);
         }
         catch (Exception error) when (FileErrors.Knows(error) || error is JsonException)
         {

@@ -1,8 +1,8 @@
 namespace ZabbixDR.Engine.Files;
 
 /// <summary>
-/// Reads keys, certificates, secrets and settings on this machine. A wrong path, such as that of a database dump or a
-/// device, must not fill the memory.
+/// Reads whole files of this machine, up to a limit. A wrong path, such as that of a database dump or a device, must
+/// not fill the memory.
 /// </summary>
 internal static class SmallFile
 {
@@ -11,6 +11,17 @@ internal static class SmallFile
 
     /// <summary>The limit for known_hosts, which can list the hosts of a whole company.</summary>
     public const int KnownHostsLimit = 16 * Limit;
+
+    /// <summary>The limit for a plan, a manifest, or another file that the module has written.</summary>
+    public const int OwnFileLimit = 64 * Limit;
+
+    /// <summary>Reads a file.</summary>
+    /// <inheritdoc cref="ReadText" path="/exception"/>
+    public static byte[] ReadBytes(string path, int limit = Limit)
+    {
+        using var file = Open(path);
+        return Read(file, limit).ToArray();
+    }
 
     /// <summary>Reads a file as text.</summary>
     /// <exception cref="IOException">It is larger than the limit, or cannot be read.</exception>
@@ -34,18 +45,30 @@ internal static class SmallFile
     /// <exception cref="IOException">It is larger than the limit, or cannot be read.</exception>
     public static MemoryStream Read(FileStream file, int limit = Limit)
     {
+        var content = new MemoryStream();
+        Read(file, content, limit);
+        return content;
+    }
+
+    /// <summary>Replaces the content of a buffer with that of an open file.</summary>
+    /// <exception cref="IOException">It is larger than the limit, or cannot be read.</exception>
+    public static void Read(Stream file, MemoryStream content, int limit)
+    {
         // A device or a pipe has no length.
-        var (content, buffer) = (new MemoryStream(), new byte[8192]);
+        Span<byte> buffer = stackalloc byte[64 * 1024];
         var isTooLarge = file.CanSeek && file.Length > limit;
+        content.SetLength(0);
         while (!isTooLarge && file.Read(buffer) is > 0 and var count)
         {
-            content.Write(buffer, 0, count);
-            isTooLarge = content.Length > limit;
+            isTooLarge = content.Length + count > limit;
+            content.Write(isTooLarge ? [] : buffer[..count]);
         }
 
         content.Position = 0;
-        return isTooLarge
-            ? throw new IOException($"{file.Name} is larger than {ByteSize.ToText(limit)}, the limit for such a file")
-            : content;
+        if (isTooLarge)
+        {
+            var name = (file as FileStream)?.Name ?? "the file";
+            throw new IOException($"{name} is larger than {ByteSize.ToText(limit)}, the limit for such a file");
+        }
     }
 }

@@ -22,7 +22,7 @@ internal sealed class GivenKeys(ManagementHostRequest request)
         var isSameUser = given.User is null || named.User is null || given.User == named.User;
         if (isSameUser && File.Exists(given.IdentityFile) && named.IdentityFile is { } identity && IsFree(identity))
         {
-            Write(identity, File.ReadAllBytes(given.IdentityFile));
+            Write(identity, SmallFile.ReadBytes(given.IdentityFile));
         }
 
         return written;

@@ -156,7 +156,8 @@ public sealed class RestoreManagementHost : IAsyncDisposable
 
     // An equal file is that of an interrupted attempt.
     private bool IsInTheWay(string path) => Path.Exists(Here(path))
-        && !(File.Exists(Here(path)) && File.ReadAllBytes(Here(path)).AsSpan().SequenceEqual(_copy.Files[path]));
+        && !(File.Exists(Here(path)) && new FileInfo(Here(path)).Length <= SmallFile.Limit
+            && SmallFile.ReadBytes(Here(path)).AsSpan().SequenceEqual(_copy.Files[path]));
 
     // The usual remedies speak of a configuration file and of commands that need a topology.
     private async Task<IReadOnlyList<PlacedFile>> ListAsync(CancellationToken cancellation)

@@ -25,16 +25,16 @@ internal sealed class RunbookCurrent : Check<string?>
     public override IEnumerable<DrCheck> Evaluate(DeploymentState state, string? facts, CheckThresholds limits) =>
         [Evaluate(state.Topology, state.Topology.Readiness!.Runbook!, facts)];
 
-    protected override async Task<string?> ReadAsync(
-        CheckContext context, DeploymentState state, CancellationToken cancellation)
+    protected override Task<string?> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation) =>
+        Task.Run(() => Read(state.Topology.Readiness!.Runbook!), cancellation);
+
+    private static string? Read(string directory)
     {
-        var directory = state.Topology.Readiness!.Runbook!;
         try
         {
-            var pages = await File.ReadAllTextAsync(Path.Combine(directory, "runbook.html"), cancellation)
-                .ConfigureAwait(false);
-            var cover = await File.ReadAllTextAsync(Path.Combine(directory, "README.md"), cancellation)
-                .ConfigureAwait(false);
+            var pages = SmallFile.ReadText(Path.Combine(directory, "runbook.html"), SmallFile.OwnFileLimit);
+            var cover = SmallFile.ReadText(Path.Combine(directory, "README.md"), SmallFile.OwnFileLimit);
             return pages.Length > 0 ? cover + WebUtility.HtmlDecode(pages) : null;
         }
         catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)

@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Configuration.Tar;
+using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes.Secrets;
 
 namespace ZabbixDR.Engine.Configuration.Others;
@@ -17,7 +18,7 @@ internal sealed partial record OtherFileBackup(IReadOnlyList<string> Folders, IR
     public static OtherFileBackup? Of(ConfigurationArchives archives, Secret? key)
     {
         var login = new[] { archives.Topology.Access.IdentityFile }.Where(File.Exists)
-            .Select(path => File.ReadAllText(path!).Trim()).Where(text => text.Length > 0);
+            .Select(path => SmallFile.ReadText(path!).Trim()).Where(text => text.Length > 0);
         return key is not null && archives.Topology.Configuration is { HostFiles: true }
             ? new(archives.HostFolders, [key, .. login.Select(text => new Secret(text))])
             : null;

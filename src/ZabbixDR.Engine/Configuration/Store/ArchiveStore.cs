@@ -145,7 +145,7 @@ public sealed class ArchiveStore(ConfigurationArchives archives, string director
         var topology = archives.Topology;
         var key = topology.Configuration!.Key is { Source: SecretSource.File } file ? file.Name : null;
         var sums = new[] { topology.Access.IdentityFile, key }.Where(File.Exists)
-            .Select(path => Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path!)))).ToList();
+            .Select(path => Convert.ToHexString(SHA256.HashData(SmallFile.ReadBytes(path!)))).ToList();
         var found =
             from node in manifest.Nodes
             from entry in node.Entries

@@ -57,7 +57,7 @@ internal sealed record TopologyCopy(string Name, IReadOnlyDictionary<string, byt
                 if (!value.IsStore && File.Exists(full) && SmallFile.ReadText(full) is var content
                     && content != sshKey && !content.Contains(key.Reveal(), StringComparison.Ordinal))
                 {
-                    files[path] = File.ReadAllBytes(full);
+                    files[path] = SmallFile.ReadBytes(full);
                 }
             }
 

@@ -6,9 +6,6 @@ namespace ZabbixDR.Engine.Runs.Plans;
 /// <summary>Stores plans as readable JSON files.</summary>
 public static class PlanFile
 {
-    // A plan has about 1 KiB for each step.
-    private const int Largest = 64 * 1024 * 1024;
-
     /// <summary>Writes a plan, and reads it back.</summary>
     /// <param name="plan">The plan.</param>
     /// <param name="path">The absolute path of the file.</param>
@@ -44,15 +41,7 @@ public static class PlanFile
     {
         try
         {
-            using var stream = File.OpenRead(path);
-            if (stream.Length > Largest)
-            {
-                throw new JsonException("the file is larger than any plan");
-            }
-
-            using var content = new MemoryStream();
-            stream.CopyTo(content);
-            return parse(content.ToArray());
+            return parse(SmallFile.ReadBytes(path, SmallFile.OwnFileLimit));
         }
         catch (Exception error) when (error is JsonException or InvalidDataException)
         {

@@ -26,7 +26,7 @@ internal sealed record TopologyChanges
     /// <summary>Reads the file again, because the user may have edited it since connecting.</summary>
     public static TopologyChanges Of(string path)
     {
-        var (topology, text) = (TopologyReader.Read(path).Require(), File.ReadAllText(path));
+        var (topology, text) = (TopologyReader.Read(path).Require(), SmallFile.ReadText(path));
         return new(topology, text) { _original = text };
     }
 
@@ -65,7 +65,7 @@ internal sealed record TopologyChanges
         var path = Topology.Path;
         try
         {
-            if (File.ReadAllText(path) != _original)
+            if (SmallFile.ReadText(path) != _original)
             {
                 throw TopologyEditedMeanwhile();
             }

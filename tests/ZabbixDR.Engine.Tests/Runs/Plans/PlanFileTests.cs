@@ -42,6 +42,16 @@ public sealed class PlanFileTests : IDisposable
     }
 
     [Fact]
+    public void A_device_without_an_end_is_refused_at_the_limit()
+    {
+        Assert.SkipUnless(File.Exists("/dev/zero"), "This system has no such device.");
+
+        var error = Assert.Throws<DrException>(() => PlanFile.Read("/dev/zero"));
+
+        Assert.Contains("/dev/zero is larger than 64 MiB", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_plan_of_an_older_format_is_read_and_known_as_such()
     {
         const string Old =
