@@ -13,9 +13,6 @@ namespace ZabbixDR.Engine.Configuration.Archive;
 /// </summary>
 internal sealed class ArchiveReader : IAsyncDisposable
 {
-    /// <summary>The largest manifest: that of some thousand nodes.</summary>
-    private const long LargestManifest = 256L * 1024 * 1024;
-
     private readonly string _path;
     private readonly Stream _tar;
     private readonly TarScanner _scanner;
@@ -83,7 +80,7 @@ internal sealed class ArchiveReader : IAsyncDisposable
         {
             var scanner = new TarScanner(tar);
             var first = await scanner.NextAsync(cancellation).ConfigureAwait(false);
-            if (first is not { Name: ConfigurationManifest.EntryName, Content.Length: <= LargestManifest })
+            if (first is not { Name: ConfigurationManifest.EntryName })
             {
                 const string Wanted = ConfigurationManifest.EntryName;
                 throw new InvalidDataException($"its first entry is {first?.Name ?? "missing"} instead of {Wanted}");

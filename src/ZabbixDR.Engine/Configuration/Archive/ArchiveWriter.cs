@@ -74,12 +74,18 @@ internal static class ArchiveWriter
 
     private static ReadOnlyMemory<byte> ManifestMember(ConfigurationManifest manifest)
     {
+        var json = ManifestJson.Write(manifest);
+        if (ManifestJson.FindExcess(json) is { } excess)
+        {
+            throw ManifestTooLarge(excess);
+        }
+
         var member = new MemoryStream();
         using (var tar = new TarWriter(member, TarEntryFormat.Ustar, leaveOpen: true))
         {
             tar.WriteEntry(new UstarTarEntry(TarEntryType.RegularFile, ConfigurationManifest.EntryName)
             {
-                DataStream = new MemoryStream(ManifestJson.Write(manifest)),
+                DataStream = new MemoryStream(json),
                 Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
                 ModificationTime = manifest.CreatedAt,
             });
@@ -87,4 +93,12 @@ internal static class ArchiveWriter
 
         return member.GetBuffer().AsMemory(0, (int)member.Length - TarScanner.EndSize);
     }
+
+    /// <error>A configuration archive would have so many files that it could not be read.</error>
+    private static DrException ManifestTooLarge(string excess) => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        "Writing the configuration archive",
+        excess,
+        "Leave out folders with very many files, with configuration.exclude in the topology.");
 }

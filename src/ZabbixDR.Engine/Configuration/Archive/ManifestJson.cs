@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Configuration.Archive;
 
@@ -9,14 +10,47 @@ namespace ZabbixDR.Engine.Configuration.Archive;
 [JsonSerializable(typeof(ConfigurationManifest))]
 internal sealed partial class ManifestJson : JsonSerializerContext
 {
+    /// <summary>The limit in bytes.</summary>
+    public const int Largest = SmallFile.OwnFileLimit;
+
+    // A real manifest of the largest size has fewer. Without this limit, three bytes would cost an object in memory.
+    private const int MostObjects = 500_000, MostTokens = 5_000_000;
+
     public static byte[] Write(ConfigurationManifest manifest) =>
         JsonSerializer.SerializeToUtf8Bytes(manifest, Default.ConfigurationManifest);
 
-    /// <exception cref="JsonException">It is not a manifest of this format.</exception>
+    /// <summary>The limit that a manifest exceeds, as words for an error; null if it can be read.</summary>
+    /// <exception cref="JsonException">It is not JSON.</exception>
+    public static string? FindExcess(ReadOnlySpan<byte> json)
+    {
+        if (json.Length > Largest)
+        {
+            return TooLarge(json.Length);
+        }
+
+        var (objects, tokens) = (0, 0);
+        var reader = new Utf8JsonReader(json);
+        while (objects <= MostObjects && tokens <= MostTokens && reader.Read())
+        {
+            objects += reader.TokenType == JsonTokenType.StartObject ? 1 : 0;
+            tokens++;
+        }
+
+        return objects <= MostObjects && tokens <= MostTokens
+            ? null
+            : $"its manifest has more entries than a real one of {ByteSize.ToText(Largest)}, which is the limit";
+    }
+
+    /// <param name="json">The manifest. The stream must know its length.</param>
+    /// <param name="cancellation">Ends the reading.</param>
+    /// <exception cref="JsonException">It is not a manifest of this format, or exceeds a limit.</exception>
     public static async Task<ConfigurationManifest> ReadAsync(Stream json, CancellationToken cancellation)
     {
-        var manifest = await JsonSerializer.DeserializeAsync(json, Default.ConfigurationManifest, cancellation)
-            .ConfigureAwait(false);
+        var content = json.Length <= Largest ? new byte[json.Length] : throw new JsonException(TooLarge(json.Length));
+        await json.ReadExactlyAsync(content, cancellation).ConfigureAwait(false);
+        var manifest = FindExcess(content) is { } excess
+            ? throw new JsonException(excess)
+            : JsonSerializer.Deserialize(content, Default.ConfigurationManifest);
         return manifest switch
         {
             { FormatVersion: < 1 or > Archive.ConfigurationManifest.CurrentFormat } =>
@@ -26,6 +60,9 @@ internal sealed partial class ManifestJson : JsonSerializerContext
             _ => throw new JsonException("the manifest is incomplete"),
         };
     }
+
+    private static string TooLarge(long length) =>
+        $"its manifest has {ByteSize.ToText(length)}, and the limit is {ByteSize.ToText(Largest)}";
 
     // The serializer leaves null what is missing.
     private static bool IsWhole(ManifestNode? node) =>
