@@ -158,8 +158,7 @@ internal sealed record StandaloneServer(
         var state = reading.State == UnitState.Running
             ? await StandaloneState.ReadAsync(this, node, cancellation).ConfigureAwait(false)
             : null;
-        var text = await NodeUnits.OutputAsync(node, Unit, cancellation).ConfigureAwait(false);
-        var log = RecoveryLog.Read(text.Split('\n')).With(state);
+        var log = (await ReadLogAsync(node, cancellation).ConfigureAwait(false)).With(state);
         return (reading, await WithEarlierAsync(node, log, cancellation).ConfigureAwait(false));
     }
 
@@ -173,8 +172,8 @@ internal sealed record StandaloneServer(
         }
 
         // A server also pauses when one of its limits is too low. Only its log tells that from the target.
-        var text = await NodeUnits.OutputAsync(node, Unit, cancellation).ConfigureAwait(false);
-        return RecoveryLog.Read(text.Split('\n')).With(state) is { IsAtTarget: true, RanOutOfSpace: false };
+        var log = await ReadLogAsync(node, cancellation).ConfigureAwait(false);
+        return log.With(state) is { IsAtTarget: true, RanOutOfSpace: false };
     }
 
     /// <summary>The log, with the recovery of the previous server if it shows no recovery itself.</summary>
@@ -185,8 +184,18 @@ internal sealed record StandaloneServer(
             return log;
         }
 
-        var earlier = await NodeFiles.ReadTextAsync(node, $"{Folder}/log", cancellation).ConfigureAwait(false);
-        return log.After(RecoveryLog.Read((earlier ?? "").Split('\n')));
+        var earlier = new RecoveryLog();
+        await NodeFiles.ReadLinesAsync(node, $"{Folder}/log", line => earlier = earlier.Then(line), cancellation)
+            .ConfigureAwait(false);
+        return log.After(earlier);
+    }
+
+    // The log has a line for each segment that was replayed.
+    private async Task<RecoveryLog> ReadLogAsync(INode node, CancellationToken cancellation)
+    {
+        var log = new RecoveryLog();
+        await NodeUnits.ReadLogAsync(node, Unit, line => log = log.Then(line), cancellation).ConfigureAwait(false);
+        return log;
     }
 
     /// <summary>Waits until the server or its log shows a state, or the server has ended or cannot go on.</summary>
@@ -199,15 +208,17 @@ internal sealed record StandaloneServer(
     {
         var log = new RecoveryLog();
         using var ready = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        using var lines = new LineStream(line =>
-        {
-            log = log.Then(line);
-            onLog(log);
-            if (IsOver())
+        using var lines = new LineStream(
+            line =>
             {
-                ready.Cancel();
-            }
-        });
+                log = log.Then(line);
+                onLog(log);
+                if (IsOver())
+                {
+                    ready.Cancel();
+                }
+            },
+            tooLong: null);
         var asking = AskUntilAsync(node, state => isReached(log.With(state)), ready);
         try
         {

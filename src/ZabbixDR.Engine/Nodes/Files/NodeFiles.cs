@@ -126,6 +126,19 @@ public static class NodeFiles
         return text.Length <= Limit ? text : throw NodeFileErrors.NodeFileTooLarge(node.Name, path, Limit);
     }
 
+    /// <summary>Passes on each line of a file of any length, as root; none if the file does not exist.</summary>
+    internal static async Task ReadLinesAsync(
+        INode node, string path, Action<string> onLine, CancellationToken cancellation)
+    {
+        RequirePath(node, path);
+        var command = Command(Root, "cat", "--", path) with { TimeLimit = TimeSpan.FromMinutes(5) };
+        var result = await node.RunAsync(command, onLine, cancellation).ConfigureAwait(false);
+        if (!IsMissing(result))
+        {
+            ThrowIfFailed(node, result, $"Reading {path}");
+        }
+    }
+
     /// <summary>Copies a file's content into a stream.</summary>
     /// <param name="node">The node.</param>
     /// <param name="path">The file.</param>

@@ -143,7 +143,7 @@ internal sealed class RemoteShell : IAsyncDisposable
     {
         _conversation = await node.ConverseAsync(s_starter with { User = user }, _end.Token).ConfigureAwait(false);
         using var closing = _end.Token.Register(_conversation.Close);
-        using var lines = new LineStream(Take);
+        using var lines = new LineStream(Take, () => new FormatException("A line does not end."));
         await _conversation.CopyToAsync(lines, _end.Token).ConfigureAwait(false);
     }
 

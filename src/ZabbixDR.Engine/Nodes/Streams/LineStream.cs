@@ -4,13 +4,17 @@ namespace ZabbixDR.Engine.Nodes.Streams;
 
 /// <summary>
 /// Passes on each line as soon as it is complete. Only <see cref="End"/> passes on text after the last line end.
-/// A line is never cut. One beyond the limit is an error, because a node must not fill this machine's memory.
+/// A line has at most <see cref="Node.OutputLimit"/> bytes, because a node must not fill this machine's memory.
 /// </summary>
 /// <param name="onLine">Receives a line without its line end.</param>
-/// <param name="tooLong">Makes the error for a line of more than <see cref="Node.OutputLimit"/> bytes.</param>
-internal sealed class LineStream(Action<string> onLine, Func<Exception>? tooLong = null) : WriteOnlyStream
+/// <param name="tooLong">
+/// Makes the error for a longer line. Null is for a log: such a line is shortened, and says so.
+/// </param>
+internal sealed class LineStream(Action<string> onLine, Func<Exception>? tooLong) : WriteOnlyStream
 {
+    private const int ShortenedLine = 4096;
     private readonly MemoryStream _open = new();
+    private long _length;
 
     public override void Write(ReadOnlySpan<byte> buffer)
     {
@@ -51,17 +55,21 @@ internal sealed class LineStream(Action<string> onLine, Func<Exception>? tooLong
 
     private void Keep(ReadOnlySpan<byte> part)
     {
-        if (_open.Length + part.Length > Node.OutputLimit)
+        _length += part.Length;
+        if (_length > Node.OutputLimit && tooLong is not null)
         {
-            throw tooLong?.Invoke() ?? new InvalidDataException("A line of the output does not end.");
+            throw tooLong();
         }
 
-        _open.Write(part);
+        _open.Write(part[..(int)Math.Min(part.Length, Node.OutputLimit - _open.Length)]);
     }
 
     private void PassOn()
     {
-        onLine(SafeText.Of(Encoding.UTF8.GetString(_open.GetBuffer(), 0, (int)_open.Length)));
-        _open.SetLength(0);
+        var isWhole = _length == _open.Length;
+        var line = SafeText.Of(Encoding.UTF8.GetString(_open.GetBuffer(), 0, isWhole ? (int)_length : ShortenedLine));
+        line = isWhole ? line : $"{line}… (shortened from {ByteSize.ToText(_length)})";
+        _open.SetLength(_length = 0);
+        onLine(line);
     }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using ZabbixDR.Engine.Nodes.Streams;
 
 namespace ZabbixDR.Engine.Nodes.Units;
 
@@ -62,6 +63,15 @@ public static class NodeUnits
     public static Task<UnitReading> FollowAsync(
         INode node, UnitName name, long offset, Stream destination, CancellationToken cancellation) =>
         UnitOutput.FollowAsync(node, name, offset, destination, cancellation);
+
+    /// <summary>Passes on each line of the unit's output so far, which is a log of any length.</summary>
+    internal static async Task ReadLogAsync(
+        INode node, UnitName name, Action<string> onLine, CancellationToken cancellation)
+    {
+        using var lines = new LineStream(onLine, tooLong: null);
+        await UnitOutput.CopyAsync(node, name, 0, lines, cancellation).ConfigureAwait(false);
+        lines.End();
+    }
 
     /// <summary>The unit's output so far (standard output and error, in their order). It is held in memory.</summary>
     public static async Task<string> OutputAsync(INode node, UnitName name, CancellationToken cancellation)

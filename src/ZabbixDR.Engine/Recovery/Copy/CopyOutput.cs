@@ -12,8 +12,8 @@ internal sealed class CopyOutput
     public const string Restore = "restore", Recover = "recover", Commit = "commit", Data = "data",
         Amcheck = "amcheck", Checksums = "checksums", Zabbix = "zabbix", Read = "read";
 
-    // A node must not fill this machine's memory.
-    private const int LongestText = 1 << 20;
+    // A node must not fill this machine's memory. The check of the data names each damaged chunk.
+    private const int LongestText = 16 << 20;
     private const int LogTailLines = 5;
     private readonly IProgress<OperationProgress>? _progress;
     private readonly IProgress<OperationMessage>? _messages;
@@ -136,6 +136,7 @@ internal sealed class CopyOutput
                 if (text.Length < LongestText)
                 {
                     text.Append(rest).Append('\n');
+                    text.Append(text.Length < LongestText ? "" : "(further lines are left out)\n");
                 }
 
                 break;

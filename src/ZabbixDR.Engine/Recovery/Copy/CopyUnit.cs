@@ -100,14 +100,17 @@ internal sealed record CopyUnit(string Id, CopyPlace Place)
     public async Task<UnitReading> FollowAsync(INode node, CopyOutput output, CancellationToken cancellation)
     {
         using var kept = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        using var lines = new LineStream(line =>
-        {
-            output.Take(line);
-            if (output.IsKept)
+        var reading = new ObservingCommand("cat", new UnitFolder(Name).Output);
+        using var lines = new LineStream(
+            line =>
             {
-                kept.Cancel();
-            }
-        });
+                output.Take(line);
+                if (output.IsKept)
+                {
+                    kept.Cancel();
+                }
+            },
+            () => NodeErrors.OutputTooLarge(node.Name, reading, Node.OutputLimit));
         try
         {
             return await NodeUnits.FollowAsync(node, Name, 0, lines, kept.Token).ConfigureAwait(false);

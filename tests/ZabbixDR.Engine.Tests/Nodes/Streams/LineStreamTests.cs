@@ -10,7 +10,7 @@ public sealed class LineStreamTests
     public void A_long_line_is_passed_on_whole()
     {
         var lines = new List<string>();
-        using var stream = new LineStream(lines.Add);
+        using var stream = new LineStream(lines.Add, tooLong: null);
 
         for (var part = 0; part < 100; part++)
         {
@@ -28,9 +28,22 @@ public sealed class LineStreamTests
     [Fact]
     public void A_line_beyond_the_limit_is_an_error()
     {
-        using var stream = new LineStream(line => Assert.Fail($"{line.Length} characters were passed on"));
+        using var stream = new LineStream(
+            line => Assert.Fail($"{line.Length} characters were passed on"), () => new InvalidDataException());
         stream.Write(new byte[Node.OutputLimit]);
 
         Assert.Throws<InvalidDataException>(() => stream.Write("x\n"u8));
+    }
+
+    [Fact]
+    public void A_line_of_a_log_beyond_the_limit_is_shortened_and_says_so()
+    {
+        var lines = new List<string>();
+        using var stream = new LineStream(lines.Add, tooLong: null);
+
+        stream.Write(Encoding.UTF8.GetBytes(new string('x', Node.OutputLimit)));
+        stream.Write("x\nsecond\n"u8);
+
+        Assert.Equal([$"{new string('x', 4096)}… (shortened from 64 MiB)", "second"], lines);
     }
 }

@@ -13,7 +13,7 @@ check() {
     # A warning of the server, such as one about a collation's version, is no part of the answer.
     if errors=$(as "$2" 2>&1 >"$said"); then code=0; else code=$?; printf '%s\n' "$errors" >>"$said"; fi
     tell "end $1"
-    head -n 40 "$said" | sed "s/^/@said $1 /"
+    head -n 41 "$said" | sed "41s/.*/(further lines are left out)/; s/^/@said $1 /"
     echo "@code $1 $code"
 }
 # A server that cannot fetch a segment only says that it is missing.

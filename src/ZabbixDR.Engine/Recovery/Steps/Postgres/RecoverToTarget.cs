@@ -136,8 +136,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
 
         if (!log.IsAtTarget)
         {
-            var output = await NodeUnits.OutputAsync(Seen, Server.Unit, cancellation).ConfigureAwait(false);
-            throw RecoveryFailed(reading, log, output);
+            throw RecoveryFailed(reading, log, await ReadTailAsync(cancellation).ConfigureAwait(false));
         }
 
         if (!log.IsComplete && !log.IsPaused)
@@ -231,7 +230,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
     }
 
     /// <error>PostgreSQL exited with an error while replaying WAL.</error>
-    private DrException RecoveryFailed(UnitReading reading, RecoveryLog log, string output)
+    private DrException RecoveryFailed(UnitReading reading, RecoveryLog log, string tail)
     {
         if (log.RanOutOfSpace)
         {
@@ -246,7 +245,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
             DrErrorKind.InvalidData,
             Node,
             What,
-            $"PostgreSQL exited ({reading.State}{exitCode}): {log.Fatal ?? Tail(output)}",
+            $"PostgreSQL exited ({reading.State}{exitCode}): {log.Fatal ?? tail}",
             log.Fatal == RecoveryLog.LimitTooLow
                 ? "A setting such as max_connections was higher at that time than it is now. The log names it. "
                     + "Raise it in PostgreSQL's configuration, or on a cluster in Patroni's, and resume the run."
@@ -273,9 +272,13 @@ internal sealed record RecoverToTarget : StandaloneServerStep
             + "the recovery had ended before, and the log with the stop position was lost when the node lost power",
         "Do not use this unverified data, and do not resume the run: start a new recovery.");
 
-    private static string Tail(string output)
+    private async Task<string> ReadTailAsync(CancellationToken cancellation)
     {
         const int Enough = 5;
-        return string.Join(" | ", output.Split('\n', StringSplitOptions.RemoveEmptyEntries).TakeLast(Enough));
+        List<string> last = [];
+        await NodeUnits.ReadLogAsync(Seen, Server.Unit, Keep, cancellation).ConfigureAwait(false);
+        return string.Join(" | ", last);
+
+        void Keep(string line) => last = line.Length == 0 ? last : [.. last.TakeLast(Enough - 1), line];
     }
 }
