@@ -18,6 +18,7 @@ internal sealed partial class KeptRecord
     private const string SetTopic = "set";
     private const string ArchiveTopic = "archive";
     private const string None = "-";
+    private const int LinesAtOnce = 200;
     private const string AppendScript =
         """umask 022 && mkdir -p "${1%/*}" && file=$1 && shift && printf '%s\n' "$@" >>"$file" """;
 
@@ -105,11 +106,15 @@ internal sealed partial class KeptRecord
 
         return [.. failures.OfType<DrException>()];
 
-        async Task<CommandResult> WriteAsync(INode node, List<string> lines)
+        async Task<INode> WriteAsync(INode node, List<string> lines)
         {
             var changing = await deployment.Nodes.ChangingAsync(node, permit, cancellation).ConfigureAwait(false);
-            return await changing.RunAsync(Append(deployment.PgBackRest.Stanza, lines), cancellation)
-                .ConfigureAwait(false);
+            foreach (var append in Append(deployment.PgBackRest.Stanza, lines))
+            {
+                await changing.RunAsync(append, cancellation).ConfigureAwait(false);
+            }
+
+            return node;
         }
     }
 
@@ -117,15 +122,16 @@ internal sealed partial class KeptRecord
     /// Notes on one node that full sets are about to expire, as a job does. Other sets are kept only by their marks. A
     /// full disk must not stop the expiry, so a failure is ignored.
     /// </summary>
-    public static Task NoteExpiryAsync(
+    public static async Task NoteExpiryAsync(
         PgBackRestCommands commands, IChangingNode node, IEnumerable<(int Repository, string Label)> sets,
         CancellationToken cancellation)
     {
         var lines = sets.Where(set => set.Label.EndsWith('F'))
             .Select(set => $"1 {Clock.Now.ToUnixTimeSeconds()} {set.Repository} {set.Label} set expired").ToList();
-        return lines.Count > 0 && commands.Repositories.Any(one => one.KeepsBackups)
-            ? DrException.TryAsync(() => node.RunAsync(Append(commands.Stanza, lines), cancellation))
-            : Task.CompletedTask;
+        foreach (var append in commands.Repositories.Any(one => one.KeepsBackups) ? Append(commands.Stanza, lines) : [])
+        {
+            await DrException.TryAsync(() => node.RunAsync(append, cancellation)).ConfigureAwait(false);
+        }
     }
 
     /// <summary>The time of the configuration archive that stays for a set; null if it never had one.</summary>
@@ -182,12 +188,14 @@ internal sealed partial class KeptRecord
 
     private static string PathOf(string stanza) => $"/var/lib/zabbixdr/kept-{stanza}";
 
-    private static ChangingCommand Append(string stanza, List<string> lines) =>
-        new("sh", ["-c", AppendScript, "sh", PathOf(stanza), .. lines])
-        {
-            User = "root",
-            Title = $"a script that appends to {PathOf(stanza)}",
-        };
+    /// <summary>The commands that append lines. A new node gets those of years, too many for one command.</summary>
+    internal static IEnumerable<ChangingCommand> Append(string stanza, IEnumerable<string> lines) =>
+        lines.Chunk(LinesAtOnce)
+            .Select(some => new ChangingCommand("sh", ["-c", AppendScript, "sh", PathOf(stanza), .. some])
+            {
+                User = "root",
+                Title = $"a script that appends to {PathOf(stanza)}",
+            });
 
     private static string AcceptedTopic(KeptPart part) => $"accepted-{part}".ToLowerInvariant();
 
