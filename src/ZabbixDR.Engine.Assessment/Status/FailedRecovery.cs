@@ -16,6 +16,11 @@ namespace ZabbixDR.Engine.Status;
 /// <param name="Run">The id of the failed run.</param>
 internal sealed record FailedRecovery(PointInTimeRequest Request, string? Loses, string Run)
 {
+    /// <summary>Chooses by their outlines the runs that <see cref="Find"/> needs: those since a success.</summary>
+    public static IEnumerable<RunHistory> Candidates(IEnumerable<RunHistory> all) =>
+        all.Where(run => run.Plan.Request is PointInTimeRequest or ClusterRestoreRequest)
+            .OrderByDescending(run => run.Plan.Id).TakeWhile(run => !run.HasSucceeded);
+
     /// <summary>Finds the failure that a request would repeat; null if there is none.</summary>
     public static FailedRecovery? Find(PointInTimeRequest advised, DeploymentState state, IEnumerable<RunHistory> runs)
     {

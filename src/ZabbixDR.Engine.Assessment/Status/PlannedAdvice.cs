@@ -100,7 +100,8 @@ internal sealed class PlannedAdvice(DeploymentState state, Func<RecoveryRequest,
         async Task<IEnumerable<RunHistory>> ReadRunsAsync(CancellationToken stop)
         {
             var nodes = deployment.Nodes.All.Where(node => state.Node(node.Name).State == NodeState.Reachable);
-            var (runs, _) = await KnownRuns.ReadAsync(deployment, stop, nodes).ConfigureAwait(false);
+            var (runs, _) = await KnownRuns.ReadAsync(deployment, stop, nodes, FailedRecovery.Candidates)
+                .ConfigureAwait(false);
             return runs;
         }
 

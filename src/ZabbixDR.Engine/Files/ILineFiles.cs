@@ -8,10 +8,15 @@ internal interface ILineFiles
     /// <exception cref="UnauthorizedAccessException">The user may not write the file.</exception>
     void Append(string name, string line);
 
-    /// <summary>Reads all files.</summary>
-    /// <exception cref="IOException">A file cannot be read.</exception>
-    /// <exception cref="UnauthorizedAccessException">The user may not read a file.</exception>
-    IReadOnlyList<(string Name, string Text)> Read();
+    /// <summary>The names of all files.</summary>
+    /// <exception cref="IOException">The folder cannot be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">The user may not read the folder.</exception>
+    IReadOnlyList<string> Names();
+
+    /// <summary>Opens a file for reading.</summary>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">The user may not read the file.</exception>
+    Stream Open(string name);
 
     /// <summary>Marks a file as in use until the result is disposed, or until this process ends.</summary>
     /// <returns>Null if it could not be marked.</returns>

@@ -26,16 +26,11 @@ internal sealed class StateFiles : ILineFiles
 
     public void Append(string name, string line) => AppendedLine.Write(PathOf(name), line);
 
-    public IReadOnlyList<(string Name, string Text)> Read()
-    {
-        if (!Directory.Exists(Folder))
-        {
-            return [];
-        }
+    public IReadOnlyList<string> Names() => Directory.Exists(Folder)
+        ? [.. Directory.EnumerateFiles(Folder, "*" + _extension).Select(file => Path.GetFileNameWithoutExtension(file))]
+        : [];
 
-        var files = Directory.EnumerateFiles(Folder, "*" + _extension);
-        return [.. files.Select(file => (Path.GetFileNameWithoutExtension(file), File.ReadAllText(file)))];
-    }
+    public Stream Open(string name) => SmallFile.Open(PathOf(name));
 
     public string PathOf(string name) => Path.Combine(Folder, name + _extension);
 

@@ -51,7 +51,7 @@ public sealed class AbandonRun
     {
         var found = await ReadLeftovers.LocksAndBlocksAsync(deployment, deployment.Nodes.All, cancellation)
             .ConfigureAwait(false);
-        found = await ReadLeftovers.AddRunsAsync(deployment, found, cancellation).ConfigureAwait(false);
+        found = await ReadLeftovers.AddRunsAsync(deployment, found, cancellation, run).ConfigureAwait(false);
         run ??= found.Held?.Run ?? throw NoRunHoldsLock();
         return found.Find(run) switch
         {

@@ -23,7 +23,8 @@ public static class ResumableRun
     internal static async Task<(RunHistory History, ResumeLoss? Loss)> FindAsync(
         DeploymentSession deployment, ResumeRequest request, CancellationToken cancellation)
     {
-        var found = await ReadLeftovers.AllAsync(deployment, request.Fenced, cancellation).ConfigureAwait(false);
+        var found = await ReadLeftovers.AllAsync(deployment, request.Fenced, cancellation, request.Run)
+            .ConfigureAwait(false);
         var history = found.Find(request.Run) ?? throw KnownRuns.RunNotFound(request.Run);
         history = request.SkipsBackup ? WithoutBackup(history) : history;
         var options = new RunOptions(history, found);

@@ -164,7 +164,7 @@ public static class RunControl
 
         async Task<RunLeftovers> ObserveAsync(CancellationToken stop)
         {
-            var found = await ReadLeftovers.AllAsync(deployment, fenced, stop).ConfigureAwait(false);
+            var found = await ReadLeftovers.AllAsync(deployment, fenced, stop, history.Plan.Id).ConfigureAwait(false);
             found = found with { Working = [] };
             found = await ReadLeftovers.AddQuorumAsync(deployment, found, stop).ConfigureAwait(false);
             return await ReadLeftovers.AddTrialAsync(deployment, found, stop).ConfigureAwait(false);

@@ -63,7 +63,7 @@ public partial record DrPlanStep
     public required TimeSpan TimeLimit { get; init; }
 
     /// <summary>
-    /// The median duration of such steps in earlier successful runs, from the journals of this user on the management
+    /// The median duration of such steps in the last 5 successful runs, from this user's journals on the management
     /// host; null if there are none. It is not scaled: with more data, the step takes longer.
     /// </summary>
     public TimeSpan? Expected { get; init; }

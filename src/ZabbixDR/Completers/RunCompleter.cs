@@ -10,6 +10,7 @@ public sealed class RunCompleter : SeenCompleter<DrRun>
     /// <inheritdoc/>
     protected override IEnumerable<(string Name, string Tip)> Choices(DrTopology? topology) => topology is null
         ? []
-        : KnownRuns.ListHere(topology).Select(run => (run.Id, $"{run.Status}: {run.Title}"))
+        : KnownRuns.ListHere(topology)
+            .Select(one => (one.Id, one.Run is { } run ? $"{run.Status}: {run.Title}" : one.Title))
             .Concat(base.Choices(topology)).DistinctBy(run => run.Item1);
 }

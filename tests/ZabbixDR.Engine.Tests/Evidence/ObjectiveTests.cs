@@ -67,8 +67,7 @@ public sealed class ObjectiveTests
         world.LoseQuorum();
         var plan = SimulatedPlans.Repair(world, "one");
         await new SimulatedRuns(world).LiveAsync(plan, int.MaxValue);
-        var runs = RunJournals.ReadHere(world.Here, [])
-            .Select(journal => RunHistory.Merge([(RunHistory.Here, journal.Lines)])!).ToList();
+        var runs = await ObjectiveFacts.ReadRunsAsync(await RunCatalog.OpenAsync(world.Session, default), default);
 
         var objective = Judge(
             Facts(s_healthy) with { Runs = runs }, FailureScenario.SiteLossWithoutQuorum);
@@ -83,8 +82,7 @@ public sealed class ObjectiveTests
         var world = new SimulatedDeployment(1);
         world.LoseQuorum();
         await new SimulatedRuns(world).LiveAsync(SimulatedPlans.Failover(world, "one"), int.MaxValue);
-        var runs = RunJournals.ReadHere(world.Here, [])
-            .Select(journal => RunHistory.Merge([(RunHistory.Here, journal.Lines)])!).ToList();
+        var runs = await ObjectiveFacts.ReadRunsAsync(await RunCatalog.OpenAsync(world.Session, default), default);
 
         var objective = Judge(
             Facts(s_healthy) with { Runs = runs }, FailureScenario.SiteLossWithoutQuorum);

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Tests.Runs;
+using ZabbixDR.Engine.Tests.Runs.Journals;
 
 namespace ZabbixDR.Engine.Tests.Recovery;
 
@@ -58,11 +59,11 @@ public sealed class UndoRunTests
         var undone = world.Journal(fromElsewhere: false)!;
         var undo = RunHistory.Begin(Undo("back", "one", []));
 
-        RunSuccession.Relate([undone, undo]);
+        WholeRuns.Relate([undone, undo]);
         Assert.Equal((null, DrRunStatus.Unfinished), (undone.UndoneBy, undone.Describe().Status));
 
         await Executor(world, undo).RunAsync(null, CancellationToken.None);
-        RunSuccession.Relate([undone, undo]);
+        WholeRuns.Relate([undone, undo]);
 
         Assert.Equal(
             ("back", DrRunStatus.Undone, "back"),

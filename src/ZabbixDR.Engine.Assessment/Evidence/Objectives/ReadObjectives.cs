@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Storage;
 using ZabbixDR.Engine.Recovery.EtcdQuorum;
 using ZabbixDR.Engine.Recovery.Everything;
+using ZabbixDR.Engine.Recovery.Failover;
 using ZabbixDR.Engine.Recovery.PointInTime;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Recovery.Switchback;
@@ -29,6 +30,15 @@ public static class ReadObjectives
 
     private static readonly FailureScenario[] s_ofSingleServer =
         [FailureScenario.ServerFailure, FailureScenario.DatabaseCorruption, FailureScenario.FullRebuild];
+
+    /// <summary>The runs that measure a recovery, by a test of the outline and one of the whole run.</summary>
+    internal static IEnumerable<(Func<RunHistory, bool> MayBe, Func<RunHistory, bool> IsOne)> Measures =>
+    [
+        (Is<SwitchbackRequest>, run => OutageOf(run) is not null),
+        (run => Is<FailoverRequest>(run) || Is<EtcdRepairRequest>(run), IsWithoutQuorum),
+        (Is<PointInTimeRequest>, _ => true),
+        (Is<ClusterRestoreRequest>, _ => true),
+    ];
 
     /// <summary>Gives one result for each failure. Changes nothing.</summary>
     public static async Task<IReadOnlyList<DrRecoveryObjective>> RunAsync(

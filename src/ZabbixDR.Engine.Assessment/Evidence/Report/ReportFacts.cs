@@ -37,8 +37,11 @@ internal sealed record ReportFacts(DrTopology Topology, DateTimeOffset At, IRead
 
     public IReadOnlyList<string> DrillsUnread { get; init; } = [];
 
-    /// <summary>The runs, the newest first.</summary>
+    /// <summary>The runs that the report may list, the newest first.</summary>
     public IReadOnlyList<DrRun> Runs { get; init; } = [];
+
+    /// <summary>The number of the other runs.</summary>
+    public int OlderRuns { get; init; }
 
     public IReadOnlyList<string> RunsUnread { get; init; } = [];
 
@@ -50,7 +53,8 @@ internal sealed record ReportFacts(DrTopology Topology, DateTimeOffset At, IRead
         var state = context.StateAsync(StateParts.All, cancellation);
         var drills = DrillRecords.ReadAsync(deployment, cancellation);
         var kept = KeptDrills.ReadAsync(deployment, cancellation);
-        var runs = KnownRuns.ReadAsync(deployment, cancellation);
+        var opening = RunCatalog.OpenAsync(deployment, cancellation);
+        var runs = MeasuresAsync(opening, cancellation);
         var status = DrException.TryAsync(
             () => ReadStatus.OfAsync(deployment, state, deployment.Limits().Longer, cancellation));
         var objectives = DrException.TryAsync(async () => ReadObjectives.Judge(
@@ -59,7 +63,9 @@ internal sealed record ReportFacts(DrTopology Topology, DateTimeOffset At, IRead
         await Task.WhenAll(status, objectives, listing, drills, kept, runs).ConfigureAwait(false);
         var (windows, unlisted) = await listing.ConfigureAwait(false);
         var (found, drillsUnread) = await drills.ConfigureAwait(false);
-        var (histories, runsUnread) = await runs.ConfigureAwait(false);
+        var catalog = await opening.ConfigureAwait(false);
+        var listed = catalog.Outlines.Where((run, at) => RunsSection.IsListed(run.Status, at));
+        var described = await catalog.DescribeAsync(listed, cancellation).ConfigureAwait(false);
         var (read, _) = await DrException.TryAsync(() => state).ConfigureAwait(false);
         return new ReportFacts(deployment.Topology, Clock.Now, checks)
         {
@@ -72,10 +78,15 @@ internal sealed record ReportFacts(DrTopology Topology, DateTimeOffset At, IRead
             OfKeptSets = await kept.ConfigureAwait(false),
             Database = read is null ? null : DrillRecords.DatabaseOf(read),
             DrillsUnread = Reasons(drillsUnread),
-            Runs = [.. histories.Select(run => run.Describe()).OrderByDescending(run => run.StartedAt)],
-            RunsUnread = Reasons(runsUnread),
+            Runs = described,
+            OlderRuns = catalog.Outlines.Count - described.Count,
+            RunsUnread = Reasons(catalog.Failures),
         };
     }
+
+    private static async Task<IReadOnlyList<RunHistory>> MeasuresAsync(
+        Task<RunCatalog> opening, CancellationToken cancellation) =>
+        await ObjectiveFacts.ReadRunsAsync(await opening.ConfigureAwait(false), cancellation).ConfigureAwait(false);
 
     // A large archive may need more time than a check has.
     private static async Task<RecoveryWindows> WindowsAsync(CheckContext context, CancellationToken cancellation)

@@ -24,15 +24,18 @@ internal static class RunsSection
             """;
     }
 
+    /// <summary>Whether a run is listed, by its place. One that waits for its operator is never cut off.</summary>
+    public static bool IsListed(DrRunStatus status, int place) =>
+        place < MostListed || status is DrRunStatus.Failed or DrRunStatus.Unfinished;
+
     public static Html Runs(ReportFacts facts)
     {
-        // One that waits for its operator is never cut off.
-        var listed = facts.Runs
-            .Where((run, at) => at < MostListed || run.Status is DrRunStatus.Failed or DrRunStatus.Unfinished).ToList();
+        var listed = facts.Runs.Where((run, at) => IsListed(run.Status, at)).ToList();
+        var count = facts.Runs.Count + facts.OlderRuns;
         var table = Html.Table(["Result", "Started", "Recovery", "Steps", "Took", "By"], listed.Select(Row));
         return $"""
             {Html.If(listed.Count > 0, table)}
-            {Html.If(facts.Runs.Count > listed.Count, $"<p>{listed.Count} of {facts.Runs.Count} runs.</p>")}
+            {Html.If(count > listed.Count, $"<p>{listed.Count} of {count} runs.</p>")}
             {Html.If(listed.Count == 0 && facts.RunsUnread.Count == 0, $"<p>No recovery has run.</p>")}
             {Tone.Unread(facts.RunsUnread)}
             """;

@@ -8,6 +8,8 @@ namespace ZabbixDR.Engine.Observation.Diagnosis;
 /// <param name="LeftOut">What the journals have recorded. A later backup may have made up for it.</param>
 internal sealed record DueBackups(IReadOnlyList<DueBackup> LeftOut)
 {
+    private const int Newest = 3;
+
     /// <summary>Reads the journals, unless each repository has a full backup of the primary's timeline.</summary>
     /// <exception cref="DrException">The journals on the primary cannot be read.</exception>
     public static async Task<DueBackups> ReadAsync(
@@ -20,7 +22,8 @@ internal sealed record DueBackups(IReadOnlyList<DueBackup> LeftOut)
         }
 
         var nodes = deployment.Nodes.All.Where(node => state.Node(node.Name).State == NodeState.Reachable);
-        var (runs, failures) = await KnownRuns.ReadAsync(deployment, cancellation, nodes).ConfigureAwait(false);
+        var (runs, failures) = await KnownRuns.ReadAsync(deployment, cancellation, nodes, NewestRecoveries)
+            .ConfigureAwait(false);
         return failures.FirstOrDefault(failure => failure.Node == primary.Name) is { } unread
             ? throw unread
             : new([.. runs.Select(run => run.DueBackup).OfType<DueBackup>()]);
@@ -35,6 +38,11 @@ internal sealed record DueBackups(IReadOnlyList<DueBackup> LeftOut)
         .Where(due => state.Backups.Value?.Repositories.Contains(due.Repository) is true)
         .Where(due => LacksBackup(state, due.Repository, due.Timeline))
         .MaxBy(due => due.Timeline);
+
+    // Each recovery takes a full backup or leaves one due, so a later one settles what an earlier one has left.
+    private static IEnumerable<RunHistory> NewestRecoveries(IEnumerable<RunHistory> all) =>
+        all.Where(run => run.HasSucceeded && run.Plan.Runbook is "PointInTime" or "ClusterRestore" or "SiteRestore")
+            .GroupBy(run => run.Plan.Runbook).SelectMany(alike => alike.Take(Newest));
 
     private static bool LacksBackup(DeploymentState state, int repository, int timeline) =>
         !state.Backups.Value!.UsableBackupsOf(state.Primary!.Postgres.Status!.SystemIdentifier).Any(

@@ -14,9 +14,7 @@ namespace ZabbixDR.Engine.Recovery.Site;
 internal sealed record EarlierMoves(IReadOnlyList<(DrPlanStep Step, bool IsDone)> Steps)
 {
     public static EarlierMoves Read(DeploymentSession deployment, ArchivesToRestore archives) => new([
-        .. from run in StepDurations.Known(deployment.Journals)
-           where run.Plan.Request is SiteRestoreRequest
-           where archives.Manifests.Keys.Any(archive => run.Plan.Observed.Any(fact => fact.Value == archive.Sha256))
+        .. from run in KnownRuns.ReadHere(deployment.Journals, one => IsFrom(one.Plan, archives))
            orderby run.Plan.CreatedAt
            from step in run.Plan.Steps
            select (step, run.IsDone(step)),
@@ -57,4 +55,7 @@ internal sealed record EarlierMoves(IReadOnlyList<(DrPlanStep Step, bool IsDone)
         group one.IsDone by unit into runs
         where !runs.Last()
         select runs.Key;
+
+    private static bool IsFrom(DrPlan plan, ArchivesToRestore archives) => plan.Request is SiteRestoreRequest
+        && archives.Manifests.Keys.Any(archive => plan.Observed.Any(fact => fact.Value == archive.Sha256));
 }

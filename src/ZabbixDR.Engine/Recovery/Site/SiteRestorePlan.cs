@@ -99,9 +99,10 @@ public static class SiteRestorePlan
     // The failover's own list is days old by now, and the scenario of a healthy deployment names no task.
     private static IEnumerable<string> ToDoAfterFailover(DeploymentSession deployment, DrPlan plan, List<INode> nodes)
     {
-        var last = StepDurations.Known(deployment.Journals)
-            .Where(run => run.HasSucceeded && run.Plan.Runbook is "Failover" or "Switchback" or "ClusterRestore")
-            .MaxBy(run => run.Plan.CreatedAt);
+        var last = KnownRuns.ReadHere(
+                deployment.Journals,
+                run => run.HasSucceeded && run.Plan.Runbook is "Failover" or "Switchback" or "ClusterRestore")
+            .FirstOrDefault();
         var server = nodes.Find(node => node.Definition.Roles.Contains(NodeRole.Postgres));
         return last?.Plan.Runbook != "Failover" || server is null || plan.Steps.Count == 0 ? [] :
         [

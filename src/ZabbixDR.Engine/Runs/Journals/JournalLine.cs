@@ -77,18 +77,26 @@ internal sealed record JournalLine
     /// <summary>
     /// Parses a journal. An incomplete line is ignored: the event that it announces has not happened yet.
     /// </summary>
+    /// <param name="text">The journal.</param>
+    /// <param name="known">The lines of other copies, by their text. They are shared, and not parsed again.</param>
     /// <exception cref="InvalidDataException">A line before the last one is not a journal line.</exception>
-    public static IReadOnlyList<JournalLine> ReadAll(string text)
+    public static IReadOnlyList<JournalLine> ReadAll(string text, IDictionary<string, JournalLine>? known = null)
     {
+        known ??= new Dictionary<string, JournalLine>();
         var lines = text.Split('\n');
         var read = new List<JournalLine>();
         for (var index = 0; index < lines.Length - 1; index++)
         {
             try
             {
-                var line = JsonSerializer.Deserialize<JournalLine>(lines[index], RunJson.Line)
-                    ?? throw new JsonException("it is null");
-                read.Add(line with { Text = lines[index] });
+                if (!known.TryGetValue(lines[index], out var line))
+                {
+                    line = JsonSerializer.Deserialize<JournalLine>(lines[index], RunJson.Line)
+                        ?? throw new JsonException("it is null");
+                    known[lines[index]] = line = line with { Text = lines[index] };
+                }
+
+                read.Add(line);
             }
             catch (JsonException) when (index == lines.Length - 2 || IsCutShort(lines[index]))
             {

@@ -2,10 +2,6 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs.Plans;
-using JournalCopy = (
-    string Run,
-    string Place,
-    System.Collections.Generic.IReadOnlyList<ZabbixDR.Engine.Runs.Journals.JournalLine> Lines);
 
 namespace ZabbixDR.Engine.Runs.Journals;
 
@@ -15,63 +11,71 @@ public static class KnownRuns
     /// <summary>
     /// Lists the deployment's runs, newest first, from the journals on this machine and on all nodes that answer.
     /// </summary>
-    /// <returns>The runs, and the errors of nodes that could not be read.</returns>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="cancellation">Cancels the operation.</param>
+    /// <param name="choose">Chooses among the ids of all runs. Default: all.</param>
+    /// <returns>The runs, and the errors of nodes and journals that could not be read.</returns>
     public static async Task<(IReadOnlyList<DrRun> Runs, IReadOnlyList<DrException> Failures)> ListAsync(
-        DeploymentSession deployment, CancellationToken cancellation)
+        DeploymentSession deployment, CancellationToken cancellation,
+        Func<IReadOnlyList<string>, IEnumerable<string>>? choose = null)
     {
-        var (histories, failures) = await ReadAsync(deployment, cancellation).ConfigureAwait(false);
-        return ([.. histories.Select(history => history.Describe()).OrderByDescending(run => run.StartedAt)], failures);
+        var catalog = await RunCatalog.OpenAsync(deployment, cancellation).ConfigureAwait(false);
+        var ids = choose?.Invoke([.. catalog.Outlines.Select(run => run.Plan.Id)]).ToHashSet();
+        var chosen = catalog.Outlines.Where(run => ids?.Contains(run.Plan.Id) is not false);
+        return (await catalog.DescribeAsync(chosen, cancellation).ConfigureAwait(false), catalog.Failures);
     }
 
-    /// <summary>Lists the runs that have a journal on this machine, newest first. Asks no node.</summary>
-    public static IEnumerable<DrRun> ListHere(DrTopology topology) =>
-        Merge(CopiesHere(StateFiles.Runs, []), topology).Select(history => history.Describe())
-            .OrderByDescending(run => run.StartedAt);
+    /// <summary>
+    /// Lists the runs that have a journal on this machine, newest first. Asks no node. Only the newest ten are read
+    /// whole, and the others have no description.
+    /// </summary>
+    public static IEnumerable<(string Id, string Title, DrRun? Run)> ListHere(DrTopology topology)
+    {
+        const int Described = 10;
+        var catalog = OpenHere(StateFiles.Runs, DeploymentIdentity.Of(topology));
+        var newest = catalog.DescribeAsync(catalog.Outlines.Take(Described), CancellationToken.None)
+            .GetAwaiter().GetResult();
+        return catalog.Outlines
+            .Select(run => (run.Plan.Id, run.Plan.Title, newest.FirstOrDefault(one => one.Id == run.Plan.Id)));
+    }
 
-    /// <summary>Reads the journals of the deployment's runs and merges the copies of each.</summary>
-    /// <returns>The runs, and the errors of nodes that could not be read.</returns>
+    /// <summary>
+    /// The readable runs of any deployment in this user's journals, newest first. Each is read when it is reached.
+    /// </summary>
+    /// <param name="journals">The journals.</param>
+    /// <param name="isWanted">Chooses by the outline, which has no steps.</param>
+    internal static IEnumerable<RunHistory> ReadHere(ILineFiles journals, Func<RunHistory, bool> isWanted)
+    {
+        var catalog = OpenHere(journals, null);
+        return catalog.Outlines.Where(isWanted)
+            .Select(run => catalog.ReadOneAsync(run, CancellationToken.None).GetAwaiter().GetResult())
+            .OfType<RunHistory>();
+    }
+
+    /// <summary>Reads some of the deployment's runs, as <see cref="RunCatalog.ReadAsync"/> does.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="cancellation">Cancels the operation.</param>
+    /// <param name="nodes">The nodes to ask. Default: all.</param>
+    /// <param name="choose">Chooses among <see cref="RunCatalog.Outlines"/>. Default: all.</param>
+    /// <returns>The runs, and the errors of nodes and journals that could not be read.</returns>
     internal static async Task<(IReadOnlyList<RunHistory> Histories, IReadOnlyList<DrException> Failures)> ReadAsync(
-        DeploymentSession deployment, CancellationToken cancellation, IEnumerable<INode>? nodes = null)
+        DeploymentSession deployment, CancellationToken cancellation, IEnumerable<INode>? nodes = null,
+        Func<IReadOnlyList<RunHistory>, IEnumerable<RunHistory>>? choose = null)
     {
-        var failures = new List<DrException>();
-        var copies = CopiesHere(deployment.Journals, failures).ToList();
-        nodes ??= deployment.Nodes.All;
-        var remote = nodes.ForEachAsync(RunJournals.ReadOnAsync, NodeFanOut.DefaultThrottleLimit, cancellation);
-        await foreach (var outcome in remote.ConfigureAwait(false))
-        {
-            if (outcome.Failure is { } failure)
-            {
-                failures.Add(failure);
-            }
-            else
-            {
-                copies.AddRange(outcome.Value!.Select(journal => (journal.Run, outcome.Node.Name, journal.Lines)));
-            }
-        }
-
-        var histories = Merge(copies, deployment.Topology);
-        failures.AddRange(
-            from history in histories from node in history.DisputedBy select JournalDisputed(history, node));
-        return (histories, failures);
+        var catalog = await RunCatalog.OpenAsync(deployment, cancellation, nodes).ConfigureAwait(false);
+        var chosen = choose?.Invoke(catalog.Outlines) ?? catalog.Outlines;
+        return (await catalog.ReadAsync(chosen, cancellation).ConfigureAwait(false), catalog.Failures);
     }
 
-    private static IEnumerable<JournalCopy> CopiesHere(ILineFiles journals, ICollection<DrException> failures) =>
-        RunJournals.ReadHere(journals, failures).Select(journal => (journal.Run, RunHistory.Here, journal.Lines));
+    /// <summary>Chooses the run with an id.</summary>
+    internal static Func<IReadOnlyList<RunHistory>, IEnumerable<RunHistory>> Named(string run) =>
+        all => all.Where(one => one.Plan.Id == run);
 
-    private static List<RunHistory> Merge(IEnumerable<JournalCopy> copies, DrTopology topology)
-    {
-        var deployment = DeploymentIdentity.Of(topology);
-        var histories = copies.GroupBy(copy => copy.Run, StringComparer.Ordinal)
-            .Select(run => RunHistory.Merge(run.Select(copy => (copy.Place, copy.Lines))))
-            .OfType<RunHistory>()
-            .Where(history => DeploymentIdentity.Of(history.Plan).IsSameAs(deployment))
-            .ToList();
-        RunSuccession.Relate(histories);
-        return histories;
-    }
+    private static RunCatalog OpenHere(ILineFiles journals, DeploymentIdentity? deployment) =>
+        RunCatalog.OpenAsync(journals, deployment, [], CancellationToken.None).GetAwaiter().GetResult();
 
     /// <error>A copy of the journal has a different plan from the other copies, and was ignored.</error>
-    private static DrException JournalDisputed(RunHistory history, string node) => DrException.Of(
+    internal static DrException JournalDisputed(RunHistory history, string node) => DrException.Of(
         DrErrorKind.InvalidData,
         node,
         $"Reading the journal of run {history.Plan.Id}",

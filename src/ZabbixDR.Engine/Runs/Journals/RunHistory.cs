@@ -141,10 +141,12 @@ internal sealed class RunHistory
     public static RunHistory? Merge(IEnumerable<(string Place, IReadOnlyList<JournalLine> Lines)> copies)
     {
         var all = copies.Where(copy => copy.Lines.Count > 0).ToList();
-        var plans = (from copy in all
-                     let plan = copy.Lines.Select(line => line.Plan).FirstOrDefault(one => one is not null)
-                     where plan is not null
-                     group copy.Place by JsonSerializer.Serialize(plan, RunJson.Line) into holders
+        var planned = all.Select(copy => (copy.Place, Line: copy.Lines.FirstOrDefault(line => line.Plan is not null)))
+            .Where(copy => copy.Line is not null).ToList();
+        var areSame = planned.TrueForAll(copy => ReferenceEquals(copy.Line, planned[0].Line));
+        var plans = (from copy in planned
+                     let plan = areSame ? "" : JsonSerializer.Serialize(copy.Line!.Plan, RunJson.Line)
+                     group copy.Place by plan into holders
                      orderby holders.Contains(Here) descending, holders.Count() descending
                      select holders).ToList();
         HashSet<string> disputing = [.. plans.Skip(1).SelectMany(holders => holders)];

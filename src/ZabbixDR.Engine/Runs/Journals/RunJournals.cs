@@ -9,10 +9,10 @@ namespace ZabbixDR.Engine.Runs.Journals;
 /// <summary>Reads and writes journals, on this machine and on nodes. Each run has one file.</summary>
 internal static class RunJournals
 {
-    private const string Extension = ".jsonl";
+    public const string Extension = ".jsonl";
 
-    // A journal has a few KiB for each step. A file of this size is not a journal.
-    private const int Largest = 60 * 1024 * 1024;
+    /// <summary>The limit in bytes. A journal has a few KiB for each step, so a larger file is not a journal.</summary>
+    public const int Largest = 60 * 1024 * 1024;
 
     private const int OtherLength = 3;
 
@@ -50,7 +50,7 @@ internal static class RunJournals
     public static async Task WriteOnAsync(
         IChangingNode node, string run, ReadOnlyMemory<byte> journal, int known, CancellationToken cancellation)
     {
-        var path = $"{NodeFolder}/{run}{Extension}";
+        var path = PathOnNode(run);
         if (known > 0)
         {
             using var rest = new MemoryStream(journal[known..].ToArray());
@@ -72,62 +72,51 @@ internal static class RunJournals
         await NodeFiles.WriteAsync(node, path, journal.ToArray(), s_readable, cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Reads all journals of the current user on this machine, by run.</summary>
-    /// <param name="journals">The journals.</param>
-    /// <param name="failures">
-    /// Takes the failure of each unreadable journal. A newer version of the module may have written it. It must not
-    /// keep the others from being resumed.
-    /// </param>
-    public static IReadOnlyList<(string Run, IReadOnlyList<JournalLine> Lines)> ReadHere(
-        ILineFiles journals, ICollection<DrException> failures)
-    {
-        var read = new List<(string, IReadOnlyList<JournalLine>)>();
-        foreach (var (name, text) in journals.Read())
-        {
-            try
-            {
-                read.Add((name, Parse(journals.PathOf(name), text)));
-            }
-            catch (DrException failure)
-            {
-                failures.Add(failure);
-            }
-        }
-
-        return read;
-    }
-
-    /// <summary>Reads all journals on a node, by run.</summary>
-    public static async Task<IReadOnlyList<(string Run, IReadOnlyList<JournalLine> Lines)>> ReadOnAsync(
-        INode node, CancellationToken cancellation)
-    {
-        if (await NodeFiles.StatAsync(node, NodeFolder, cancellation, user: null).ConfigureAwait(false) is null)
-        {
-            return [];
-        }
-
-        var read = new List<(string, IReadOnlyList<JournalLine>)>();
-        var files = await NodeFiles.ListAsync(node, NodeFolder, cancellation, user: null).ConfigureAwait(false);
-        foreach (var file in files.Where(file => file.Path.EndsWith(Extension, StringComparison.Ordinal)))
-        {
-            var content = await NodeFiles.ReadAsync(node, file.Path, Largest, cancellation, user: null)
-                .ConfigureAwait(false);
-            var lines = Parse(file.Path, Encoding.UTF8.GetString(content), node.Name);
-            read.Add((UnixPath.Stem(file.Path), lines));
-        }
-
-        return read;
-    }
-
-    private static IReadOnlyList<JournalLine> Parse(string place, string text, string? node = null)
+    /// <summary>The ids of the current user's journals on this machine.</summary>
+    /// <exception cref="DrException">Those of <see cref="FileErrors"/>.</exception>
+    public static IReadOnlyList<string> NamesHere(ILineFiles journals)
     {
         try
         {
-            return JournalLine.ReadAll(text);
+            return journals.Names();
+        }
+        catch (Exception error) when (FileErrors.Knows(error))
+        {
+            throw FileErrors.From("Listing the journals", journals.PathOf("*"), error);
+        }
+    }
+
+    /// <summary>Reads a journal of this machine into a buffer, which serves for the next one too.</summary>
+    /// <exception cref="DrException"><c>JournalUnreadable</c>.</exception>
+    public static ReadOnlySpan<byte> ReadHere(ILineFiles journals, string run, MemoryStream buffer)
+    {
+        try
+        {
+            using var file = journals.Open(run);
+            SmallFile.Read(file, buffer, Largest);
+            return buffer.GetBuffer().AsSpan(0, (int)buffer.Length);
+        }
+        catch (Exception error) when (FileErrors.Knows(error))
+        {
+            throw JournalUnreadable(journals.PathOf(run), null, error);
+        }
+    }
+
+    /// <summary>The path of a run's journal on a node.</summary>
+    public static string PathOnNode(string run) => $"{NodeFolder}/{run}{Extension}";
+
+    /// <summary>Parses a journal, as <see cref="JournalLine.ReadAll"/> does.</summary>
+    /// <exception cref="DrException"><c>JournalUnreadable</c>.</exception>
+    public static IReadOnlyList<JournalLine> Parse(
+        string path, string? node, ReadOnlySpan<byte> journal, IDictionary<string, JournalLine> known)
+    {
+        try
+        {
+            return JournalLine.ReadAll(Encoding.UTF8.GetString(journal), known);
         }
         catch (InvalidDataException error)
         {
-            throw JournalUnreadable(place, node, error);
+            throw JournalUnreadable(path, node, error);
         }
     }
 

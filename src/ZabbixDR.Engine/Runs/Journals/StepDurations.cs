@@ -9,16 +9,17 @@ namespace ZabbixDR.Engine.Runs.Journals;
 /// </summary>
 internal static class StepDurations
 {
-    /// <summary>The plan with the expected duration of each step.</summary>
-    public static DrPlan Expect(DrPlan plan, ILineFiles journals) =>
-        Expect(plan, SharedReads.Read(typeof(StepDurations), () => Known(journals).ToList()));
+    private const int Newest = 5;
+
+    /// <summary>The plan with the expected duration of each step, from the newest runs like it.</summary>
+    public static DrPlan Expect(DrPlan plan, ILineFiles journals) => Expect(plan, SharedReads.Read(
+        (typeof(StepDurations), plan.Runbook),
+        () => KnownRuns.ReadHere(journals, run => IsModel(run, plan)).Take(Newest).ToList()));
 
     /// <summary>The plan with the expected duration of each step, from known runs.</summary>
     public static DrPlan Expect(DrPlan plan, IEnumerable<RunHistory> known)
     {
-        var deployment = DeploymentIdentity.Of(plan);
-        var medians = known.Where(run => run.HasSucceeded && DeploymentIdentity.Of(run.Plan).IsSameAs(deployment))
-            .Where(run => run.Plan.Runbook == plan.Runbook)
+        var medians = known.Where(run => IsModel(run, plan))
             .SelectMany(run => run.Plan.Steps.Select(step => (Type: step.GetType(), Last: run.Last(step))))
             .Where(step => step.Last is { Status: DrStepStatus.Done or DrStepStatus.AlreadyDone, Elapsed: not null })
             .GroupBy(step => step.Type, step => step.Last!)
@@ -29,24 +30,12 @@ internal static class StepDurations
         };
     }
 
+    private static bool IsModel(RunHistory run, DrPlan plan) => run.HasSucceeded && run.Plan.Runbook == plan.Runbook
+        && DeploymentIdentity.Of(run.Plan).IsSameAs(DeploymentIdentity.Of(plan));
+
     // A step that only verifies is always done already. For any other, such a run says nothing about its work.
     private static IEnumerable<TimeSpan> Counting(IEnumerable<JournalLine> ends) =>
         ends.GroupBy(end => end.Status == DrStepStatus.Done, end => end.Elapsed!.Value).MaxBy(done => done.Key)!;
-
-    /// <summary>The runs in the journals of this user that can be read.</summary>
-    public static IEnumerable<RunHistory> Known(ILineFiles journals)
-    {
-        try
-        {
-            return RunJournals.ReadHere(journals, [])
-                .Select(journal => RunHistory.Merge([(RunHistory.Here, journal.Lines)]))
-                .OfType<RunHistory>();
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return [];
-        }
-    }
 
     private static TimeSpan Median(IReadOnlyList<TimeSpan> sorted) =>
         (sorted[(sorted.Count - 1) / 2] + sorted[sorted.Count / 2]) / 2;

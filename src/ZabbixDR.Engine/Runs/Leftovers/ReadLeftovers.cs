@@ -11,13 +11,16 @@ namespace ZabbixDR.Engine.Runs.Leftovers;
 /// <summary>Reads <see cref="RunLeftovers"/>. A node that fails is a part of the result, and never an error.</summary>
 internal static class ReadLeftovers
 {
-    /// <summary>Reads all but the trial. Fenced nodes are not asked: each would cost its time limit.</summary>
+    /// <summary>
+    /// Reads all but the trial, with the runs of <see cref="AddRunsAsync"/>. Fenced nodes are not asked: each would
+    /// cost its time limit.
+    /// </summary>
     public static async Task<RunLeftovers> AllAsync(
-        DeploymentSession deployment, IEnumerable<string> fenced, CancellationToken cancellation)
+        DeploymentSession deployment, IEnumerable<string> fenced, CancellationToken cancellation, string? run = null)
     {
         var nodes = deployment.Nodes.All.ExceptBy(fenced, node => node.Name).ToList();
         var found = await LocksAndBlocksAsync(deployment, nodes, cancellation).ConfigureAwait(false);
-        found = await AddRunsAsync(deployment, found, cancellation).ConfigureAwait(false);
+        found = await AddRunsAsync(deployment, found, cancellation, run).ConfigureAwait(false);
         return await ReadServerData.AddAsync(deployment, found, deployment.Limits().Longer, cancellation)
             .ConfigureAwait(false);
     }
@@ -64,15 +67,25 @@ internal static class ReadLeftovers
         }
     }
 
+    /// <summary>
+    /// Adds the runs that matter: the one with the given id, those that still work or hold a lock, and those since the
+    /// oldest block. See <see cref="RunLeftovers.DataBehind"/>.
+    /// </summary>
     public static async Task<RunLeftovers> AddRunsAsync(
-        DeploymentSession deployment, RunLeftovers found, CancellationToken cancellation)
+        DeploymentSession deployment, RunLeftovers found, CancellationToken cancellation, string? run = null)
     {
         var nodes = deployment.Nodes.All.ExceptBy(found.Silent, node => node.Name);
-        var (runs, failures) = await KnownRuns.ReadAsync(deployment, cancellation, nodes).ConfigureAwait(false);
-        var working = runs.Where(run => run.Status == DrRunStatus.Unfinished).Select(run => run.Plan.Id)
-            .Where(deployment.Journals.IsHeld);
+        var catalog = await RunCatalog.OpenAsync(deployment, cancellation, nodes).ConfigureAwait(false);
+        var owners = catalog.Outlines.Where(one => found.Blocks.Any(block => block.Run == one.Plan.Id)).ToList();
+        var chosen = catalog.Outlines.Where(one => one.Plan.Id == run || found.IsLockedBy(one.Plan.Id) || IsWorking(one)
+            || owners.Exists(owner => one == owner || RunSuccession.IsAfter(one, owner)));
+        var runs = await catalog.ReadAsync(chosen, cancellation).ConfigureAwait(false);
+        var (working, failures) = (runs.Where(IsWorking).Select(one => one.Plan.Id), catalog.Failures);
         found = found with { Runs = runs, Working = [.. working], Failures = [.. found.Failures, .. failures] };
         return found with { Blocks = [.. found.Blocks.Select(block => block with { Data = found.DataBehind(block) })] };
+
+        bool IsWorking(RunHistory one) =>
+            one.Status == DrRunStatus.Unfinished && deployment.Journals.IsHeld(one.Plan.Id);
     }
 
     /// <summary>For a caller without a reading of etcd. A member with a closed port may be part of a quorum.</summary>

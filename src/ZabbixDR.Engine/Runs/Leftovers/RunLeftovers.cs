@@ -10,6 +10,7 @@ internal sealed record RunLeftovers
     /// <summary>Nothing was read from the nodes, so only a run's journal decides.</summary>
     public static RunLeftovers None { get; } = new();
 
+    /// <summary>The runs that <see cref="ReadLeftovers.AddRunsAsync"/> has chosen, and not all that exist.</summary>
     public IReadOnlyList<RunHistory> Runs { get; init; } = [];
 
     /// <summary>The runs that a process of this user on the management host is still working on.</summary>

@@ -36,7 +36,8 @@ public static class DeploymentLock
             return null;
         }
 
-        var (runs, _) = await KnownRuns.ReadAsync(deployment, cancellation, [node]).ConfigureAwait(false);
+        var (runs, _) = await KnownRuns.ReadAsync(deployment, cancellation, [node], KnownRuns.Named(held.Run))
+            .ConfigureAwait(false);
         var abandoned = new AbandonRun(deployment, held.Run, new RunLeftovers { Runs = runs, Locks = [held] });
         await abandoned.RunAsync(permit, reason, stopsWork: false, messages, cancellation).ConfigureAwait(false);
         return held;

@@ -21,8 +21,8 @@ public static class PlanControl
         DeploymentSession deployment, DrPlan plan, CancellationToken cancellation)
     {
         RequireSameDeployment(deployment.Topology, plan);
-        var (histories, _) = await KnownRuns.ReadAsync(deployment, cancellation).ConfigureAwait(false);
-        if (histories.Any(history => history.Plan.Id == plan.Id))
+        var catalog = await RunCatalog.OpenAsync(deployment, cancellation).ConfigureAwait(false);
+        if (catalog.Outlines.Any(run => run.Plan.Id == plan.Id))
         {
             throw PlanWasRun(plan);
         }

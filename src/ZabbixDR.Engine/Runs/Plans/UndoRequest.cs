@@ -16,7 +16,7 @@ public sealed record UndoRequest(string Run) : RecoveryRequest
     internal override async Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation)
     {
-        var found = await ReadLeftovers.AllAsync(deployment, Fenced ?? [], cancellation).ConfigureAwait(false);
+        var found = await ReadLeftovers.AllAsync(deployment, Fenced ?? [], cancellation, Run).ConfigureAwait(false);
         found = await ReadLeftovers.AddQuorumAsync(deployment, found, cancellation).ConfigureAwait(false);
         return await UndoPlan.MakeAsync(deployment, this, found, run, cancellation).ConfigureAwait(false);
     }

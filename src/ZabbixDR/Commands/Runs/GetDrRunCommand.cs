@@ -42,7 +42,8 @@ public sealed class GetDrRunCommand : NamedCmdlet
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        var (runs, failures) = await KnownRuns.ListAsync(Deployment, cancellation);
+        var (runs, failures) = await KnownRuns.ListAsync(
+            Deployment, cancellation, ids => Names.Choose(ids, id => [id], _ => { }));
         foreach (var failure in failures)
         {
             WriteFailure(failure);

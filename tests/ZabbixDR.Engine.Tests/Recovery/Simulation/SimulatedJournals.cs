@@ -29,6 +29,10 @@ internal sealed class SimulatedJournals(Lifetime life) : ILineFiles
     public IReadOnlyList<(string Name, string Text)> Read() =>
         [.. _journals.Select(journal => (journal.Key, journal.Value.ToString()))];
 
+    public IReadOnlyList<string> Names() => [.. _journals.Keys];
+
+    public Stream Open(string name) => new MemoryStream(Encoding.UTF8.GetBytes(_journals[name].ToString()));
+
     public string PathOf(string name) => name;
 
     public bool Has(string name) => _journals.ContainsKey(name);

@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
@@ -40,6 +41,7 @@ internal static class SimulatedLooks
             ("head", ["-c", _, "--", var path]) => node.Files.Text(path) is { } text ? Ok(text) : Missing("head", path),
             ("find", [var directory, "-mindepth", "1", "-maxdepth", "1", "-printf", _]) =>
                 List(node, directory.TrimEnd('/')),
+            ("find", [_, .., "-exec", "awk", _, "{}", "+"]) => Outlines(node),
             ("find", ["/proc", ..]) => Ok(),
             ("ls", ["--", var folder]) => Ok(string.Concat(
                 node.Files.In(folder).Select(path => $"{path[(folder.Length + 1)..]}\n"))),
@@ -119,6 +121,13 @@ internal static class SimulatedLooks
                 file.Content is null ? StatDirectory : StatFile,
                 file.Owner,
                 file.Content?.Length ?? 0));
+
+    // RunCatalogTests compares the node's program with JournalOutline.Of.
+    private static CommandResult Outlines(SimulatedNode node) => Ok(string.Concat(
+        from path in node.Files.In(RunJournals.NodeFolder)
+        where path.EndsWith(RunJournals.Extension, StringComparison.Ordinal)
+        from line in JournalOutline.Of(node.Files.Find(path)!.Content).Split('\n')
+        select $"{path}\t{line}\n"));
 
     private static CommandResult List(SimulatedNode node, string directory)
     {

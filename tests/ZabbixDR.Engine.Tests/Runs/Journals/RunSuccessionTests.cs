@@ -19,7 +19,7 @@ public sealed class RunSuccessionTests
         var first = Read($"overtaken/{copy}");
         var second = Read("overtaken/second", line => line with { At = line.At.AddHours(hours) });
 
-        RunSuccession.Relate([first, second]);
+        WholeRuns.Relate([first, second]);
 
         var (run, options) = (first.Describe(), new RunOptions(first, RunLeftovers.None));
         Assert.Equal((second.Plan.Id, null), (run.OvertakenBy, second.OvertakenBy));
@@ -34,7 +34,7 @@ public sealed class RunSuccessionTests
         var first = Read("overtaken/first", line => line with { Fence = 40 }, RunHistory.Here);
         var second = Read("overtaken/second", line => line with { Fence = 1 });
 
-        RunSuccession.Relate([first, second]);
+        WholeRuns.Relate([first, second]);
 
         Assert.Equal((second.Plan.Id, null), (first.OvertakenBy, second.OvertakenBy));
     }
@@ -51,7 +51,7 @@ public sealed class RunSuccessionTests
             $"finished/{next}",
             line => line with { Fence = 2, Plan = line.Plan is { } plan ? plan with { Id = "later" } : null });
 
-        RunSuccession.Relate([first, second]);
+        WholeRuns.Relate([first, second]);
 
         Assert.Equal((DrRunStatus.Succeeded, can), (first.Status, first.Describe().CanUndo));
     }
@@ -69,7 +69,7 @@ public sealed class RunSuccessionTests
             Outcome = line.Outcome is null ? null : outcome,
         });
 
-        RunSuccession.Relate([run, undo]);
+        WholeRuns.Relate([run, undo]);
 
         Assert.Equal(shown, run.Status);
     }

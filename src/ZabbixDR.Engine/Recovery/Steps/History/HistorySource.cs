@@ -26,7 +26,8 @@ internal sealed record HistorySource(string Node, string Path, string Run, DateT
     public static async Task<DateTimeOffset?> FindTargetAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation)
     {
-        var (histories, _) = await KnownRuns.ReadAsync(deployment, cancellation).ConfigureAwait(false);
+        var (histories, _) = await KnownRuns.ReadAsync(deployment, cancellation, choose: KnownRuns.Named(run))
+            .ConfigureAwait(false);
         if (histories.FirstOrDefault(one => one.Plan.Id == run) is not { } history)
         {
             return null;
