@@ -62,8 +62,14 @@ internal sealed class SimulatedNode(DrTopologyNode definition, SimulatedDeployme
     }
 
     public Task<CommandResult> RunAsync(
-        ObservingCommand command, Action<string> onLine, CancellationToken cancellation) =>
-        throw new UnknownToSimulationException($"{command}, line by line");
+        ObservingCommand command, Action<string> onLine, CancellationToken cancellation)
+    {
+        var result = command.Program == "cat"
+            ? Run(command)
+            : throw new UnknownToSimulationException($"{command}, line by line");
+        result.Lines.ToList().ForEach(onLine);
+        return Task.FromResult(result with { Output = "" });
+    }
 
     // Only the carry of history is followed line by line. Its script ends with the connection.
     public async Task<CommandResult> RunAsync(
