@@ -13,6 +13,7 @@ public sealed class CheckTests
     private static readonly string[] s_outside =
     [
         "Clock", "ElapsedTimer", "DeploymentSession", "CheckContext", "INode", "File", "Directory", "FileInfo",
+        "FileStream",
         "DirectoryInfo", "Environment", "Dns", "Random",
     ];
 
@@ -52,7 +53,7 @@ public sealed class CheckTests
     {
         var read = Types.Single(type => type.Name == "RunbookCurrent").Methods.Single(one => one.Name == "ReadAsync");
 
-        Assert.Contains(Reached(read).Where(IsImpure), called => called.DeclaringType.Name == "File");
+        Assert.Contains(Reached(read).Where(IsImpure), called => called.DeclaringType.Name == "FileStream");
     }
 
     [Fact]
