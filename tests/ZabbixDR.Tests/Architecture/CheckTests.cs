@@ -13,8 +13,7 @@ public sealed class CheckTests
     private static readonly string[] s_outside =
     [
         "Clock", "ElapsedTimer", "DeploymentSession", "CheckContext", "INode", "File", "Directory", "FileInfo",
-        "FileStream",
-        "DirectoryInfo", "Environment", "Dns", "Random",
+        "FileStream", "DirectoryInfo", "Environment", "Dns", "Random",
     ];
 
     private static readonly string[] s_readersOfTheState =
