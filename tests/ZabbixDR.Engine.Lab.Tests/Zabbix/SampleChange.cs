@@ -123,7 +123,7 @@ internal sealed class SampleChange(PlainPostgres postgres, PostgresSettings live
         {
             var scripts = TransactionRows.ReadOld(schema, xid, isWhole: describe(xid) is ZabbixChange);
             var (old, version) = (await ReadAsync(copy, scripts[0]), await ReadAsync(copy, scripts[1]));
-            mistakes.Add((describe(xid), new TransactionRows(old, version, newRows)));
+            mistakes.Add((describe(xid), new(PackedRows.Of(old), PackedRows.Of(version), PackedRows.Of(newRows))));
         }
 
         using var transaction = new CopyTransaction(postgres.Node, live, TimeSpan.FromMinutes(2), null);

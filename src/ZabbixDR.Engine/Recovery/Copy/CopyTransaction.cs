@@ -102,10 +102,10 @@ internal sealed class CopyTransaction(
     }
 
     /// <summary>Copies rows to production that were read before, in the text format of COPY.</summary>
-    public Task CopyAsync(byte[] source, string table, CancellationToken cancellation) => CopyAsync(
+    public Task CopyAsync(PackedRows source, string table, CancellationToken cancellation) => CopyAsync(
         async rows =>
         {
-            using var stream = new MemoryStream(source);
+            using var stream = source.Open();
             await stream.CopyToAsync(rows, cancellation).ConfigureAwait(false);
         },
         table,

@@ -38,13 +38,10 @@ internal sealed record RecoveredCopy(
         return [.. numbers.Chunk(2).Select(pair => (pair[0], pair[1]))];
     }
 
-    /// <summary>
-    /// Reads the output of each script of each stop. Rows have passwords and keys, so this machine keeps them only in
-    /// memory. PostgreSQL's text has no NUL, which therefore ends each.
-    /// </summary>
-    public async Task<Dictionary<CopyStop, byte[][]>> ReadAllAsync(CancellationToken cancellation)
+    /// <summary>Reads the output of each script of each stop.</summary>
+    public async Task<Dictionary<CopyStop, PackedRows[]>> ReadAllAsync(CancellationToken cancellation)
     {
-        using var all = new MemoryStream();
+        using var all = new PackedRows.Packer();
         var files = Stops.SelectMany(stop => stop.Scripts.Select((_, index) => stop.OutputOf(index)));
         foreach (var some in files.Chunk(500))
         {
@@ -52,15 +49,8 @@ internal sealed record RecoveredCopy(
                 .ConfigureAwait(false);
         }
 
-        var rest = all.GetBuffer().AsMemory(0, (int)all.Length);
-        return Stops.ToDictionary(stop => stop, stop => stop.Scripts.Select(_ => Next()).ToArray());
-
-        byte[] Next()
-        {
-            var output = rest[..rest.Span.IndexOf((byte)0)].ToArray();
-            rest = rest[(output.Length + 1)..];
-            return output;
-        }
+        var outputs = new Queue<PackedRows>(all.Outputs);
+        return Stops.ToDictionary(stop => stop, stop => stop.Scripts.Select(_ => outputs.Dequeue()).ToArray());
     }
 
     private async Task RunAsync(string script, string[] files, Stream destination, CancellationToken cancellation)

@@ -1,4 +1,3 @@
-using System.Text;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Zabbix;
@@ -9,7 +8,7 @@ namespace ZabbixDR.Engine.Recovery.ZabbixUndo;
 /// <param name="Old">Its rows from just before the commit.</param>
 /// <param name="Version">The version of Zabbix's schema at that time.</param>
 /// <param name="New">Its rows from just after the commit; empty if they were not read.</param>
-internal sealed record TransactionRows(byte[] Old, byte[] Version, byte[] New)
+internal sealed record TransactionRows(PackedRows Old, PackedRows Version, PackedRows New)
 {
     private static readonly string s_logIn = EmbeddedText.Read("log-in-to-copy.sql");
     private static readonly string s_findRows = EmbeddedText.Read("find-rows.sql");
@@ -39,12 +38,6 @@ internal sealed record TransactionRows(byte[] Old, byte[] Version, byte[] New)
     public static string ReadNew(ZabbixSchema schema, uint xid) => Find(schema, xid)
         + "COPY (SELECT number, relname, content FROM (:found) found JOIN (:tables) tables USING (relname)) TO STDOUT;";
 
-    private static IEnumerable<string> Column(byte[] rows, int index)
-    {
-        using var reader = new StreamReader(new MemoryStream(rows), Encoding.UTF8);
-        while (reader.ReadLine()?.Split('\t').ElementAtOrDefault(index) is { } value)
-        {
-            yield return value;
-        }
-    }
+    private static IEnumerable<string> Column(PackedRows rows, int index) =>
+        rows.ReadLines().Select(line => line.Split('\t').ElementAtOrDefault(index)).OfType<string>();
 }

@@ -17,7 +17,7 @@ internal sealed class UndoConfiguration
     private readonly UndoSource _source;
     private readonly IReadOnlyList<UndoPart> _parts;
     private readonly Dictionary<UndoPart, CopyStop[]> _stops;
-    private readonly Dictionary<CopyStop, byte[][]> _output = [];
+    private readonly Dictionary<CopyStop, PackedRows[]> _output = [];
 
     /// <param name="source">The backups and production.</param>
     /// <param name="parts">The transactions, the newest first.</param>
@@ -93,7 +93,7 @@ internal sealed class UndoConfiguration
     private TransactionRows RowsOf(UndoPart part)
     {
         var output = _stops[part].SelectMany(stop => _output[stop]).ToList();
-        return new TransactionRows(output[0], output[1], output.ElementAtOrDefault(2) ?? []);
+        return new TransactionRows(output[0], output[1], output.ElementAtOrDefault(2) ?? PackedRows.Of([]));
     }
 
     // A busy Zabbix locks tables and rows in its own order. After a deadlock, the rows are still at hand.

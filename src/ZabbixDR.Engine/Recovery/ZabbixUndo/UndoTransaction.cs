@@ -101,7 +101,8 @@ internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema 
     {
         var now = await transaction.AskAsync<int>("COPY :\"schema\".dbversion (mandatory) TO STDOUT;\n", cancellation)
             .ConfigureAwait(false);
-        if (now is [var current] && int.TryParse(rows.Version, CultureInfo.InvariantCulture, out var old)
+        var then = rows.Version.ReadLines().FirstOrDefault();
+        if (now is [var current] && int.TryParse(then, CultureInfo.InvariantCulture, out var old)
             && ZabbixVersion.Of(old) != ZabbixVersion.Of(current))
         {
             throw ChangeErrors.OfOtherVersion(xid, ZabbixVersion.Of(old), ZabbixVersion.Of(current));
