@@ -41,16 +41,21 @@ public static class KeptPgData
         DeploymentSession deployment, IEnumerable<INode> nodes, CancellationToken cancellation)
     {
         _ = deployment.Postgres;
-        var (histories, unread) = await KnownRuns.ReadAsync(deployment, cancellation).ConfigureAwait(false);
-        var runs = histories.ToDictionary(history => history.Plan.Id, StringComparer.Ordinal);
-        var (kept, failures) = (new List<PgKeptData>(), new List<DrException>());
+        var (found, failures) = (new List<(INode Node, string Path, string Run)>(), new List<DrException>());
         var servers = nodes.Where(node => node.Definition.Roles.Contains(NodeRole.Postgres));
-        var outcomes = servers.ForEachAsync(FindAsync, NodeFanOut.DefaultThrottleLimit, cancellation);
+        var outcomes = servers.ForEachAsync(
+            (node, stop) => PathsAsync(deployment, node, stop), NodeFanOut.DefaultThrottleLimit, cancellation);
         await foreach (var outcome in outcomes.ConfigureAwait(false))
         {
-            kept.AddRange(outcome.Value ?? []);
+            found.AddRange((outcome.Value ?? []).Select(one => (outcome.Node, one.Path, one.Run)));
             failures.AddRange(outcome.Failure is { } failure ? [failure] : []);
         }
+
+        var (histories, unread) = await KnownRuns.ReadAsync(
+            deployment, cancellation, choose: all => all.IntersectBy(found.Select(one => one.Run), run => run.Plan.Id))
+            .ConfigureAwait(false);
+        var runs = histories.ToDictionary(history => history.Plan.Id, StringComparer.Ordinal);
+        var kept = await Task.WhenAll(found.Select(DescribeAsync)).ConfigureAwait(false);
 
         // A node that does not answer is reported once.
         failures.AddRange(unread.Where(one => failures.TrueForAll(other => other.Node != one.Node)));
@@ -58,22 +63,18 @@ public static class KeptPgData
             .ThenBy(data => data.Run, StringComparer.Ordinal);
         return ([.. sorted], failures);
 
-        async Task<IReadOnlyList<PgKeptData>> FindAsync(INode node, CancellationToken stop)
+        async Task<PgKeptData> DescribeAsync((INode Node, string Path, string Run) one) => new()
         {
-            var found = await PathsAsync(deployment, node, stop).ConfigureAwait(false);
-            return await Task.WhenAll(found.Select(async one => new PgKeptData
-            {
-                Node = node.Name,
-                Path = one.Path,
-                Run = one.Run,
-                RunStatus = runs.GetValueOrDefault(one.Run)?.Describe().Status,
-                KeptAt = RunIdentity.TimeOf(one.Run),
-                Size = await SizeAsync(deployment, node, one.Path, stop).ConfigureAwait(false),
-                Needed = WhyNeeded(runs, one.Run, unread),
-                HasLaterHistory = MayHaveLaterHistory(runs.GetValueOrDefault(one.Run), one.Path, one.Run)
-                    && !await IsCarriedAsync(node, one.Path, stop).ConfigureAwait(false),
-            })).ConfigureAwait(false);
-        }
+            Node = one.Node.Name,
+            Path = one.Path,
+            Run = one.Run,
+            RunStatus = runs.GetValueOrDefault(one.Run)?.Describe().Status,
+            KeptAt = RunIdentity.TimeOf(one.Run),
+            Size = await SizeAsync(deployment, one.Node, one.Path, cancellation).ConfigureAwait(false),
+            Needed = WhyNeeded(runs, one.Run, unread),
+            HasLaterHistory = MayHaveLaterHistory(runs.GetValueOrDefault(one.Run), one.Path, one.Run)
+                && !await IsCarriedAsync(one.Node, one.Path, cancellation).ConfigureAwait(false),
+        };
     }
 
     /// <summary>Refuses data that a rollback needs, or whose history was neither carried over nor given up.</summary>
