@@ -20,8 +20,14 @@ internal static class RetentionRisk
         List<OverdueData> found = [.. then?.Found.Values.SelectMany(rows => rows) ?? []];
         var (now, _) = found.Count == 0 || inUse is null ? default : await FindAsync(inUse).ConfigureAwait(false);
         var still = (now?.Found.Values.SelectMany(rows => rows) ?? []).ToLookup(one => (one.Table, one.Id));
+
+        // On a large database, the search may run out of time. What nobody has examined must not be deleted.
+        IEnumerable<string> tables = then?.Failed.Keys.Except(then.Locked) ?? ["history", "trends", "events"];
+        var unexamined = tables.Select(table => new OverdueData(
+            table switch { "auditlog" => "audit", "service_alarms" => "services", _ => table.Split('_')[0] },
+            table, 0, $"perhaps {table}, which could not be examined", 0));
         return (
-            found.FindAll(old => !still[(old.Table, old.Id)].Any(one => one.Oldest <= old.Oldest)),
+            [.. found.Where(old => !still[(old.Table, old.Id)].Any(one => one.Oldest <= old.Oldest)), .. unexamined],
             then?.ListFailures(except: then.Locked) ?? [$"the housekeeper's work ({failure})"]);
 
         Task<(PartResults<Dictionary<string, OverdueData[]>>?, string?)> FindAsync(QueriedServer server) =>

@@ -27,7 +27,11 @@ WITH sources (kind, query) AS (VALUES
         ('service_alarms', 'services', NULL, 'true'),
         ('auditlog', 'audit', NULL, 'true')
 )
+-- The planner opens each partition of a table that a query names. So the settings decide first whether it is named.
 SELECT name, replace(replace(replace(replace(format(
+    $$SELECT CASE WHEN hk ->> 'hk_@subject_mode' IS DISTINCT FROM '1' THEN '[]' ELSE replace(%L, '@rows',
+        CASE WHEN @chunked AND coalesce(hk ->> 'hk_@subject_global', '1') = '1' THEN 'SELECT NULL::int' ELSE %L END) END
+    FROM (%s) options (hk)$$, format(
     $$WITH RECURSIVE options (hk) AS (%s), named (hostid, macro) AS (%s),
     linked (hostid, source, depth) AS (
         SELECT DISTINCT hostid, hostid, 0 FROM named
@@ -44,27 +48,30 @@ SELECT name, replace(replace(replace(replace(format(
         FROM (%s) periods (id, label, period, unit), regexp_match(period, '^(\d+)([smhdw]?)\Z') parts, options,
             (SELECT greatest(coalesce(max(lastaccess), extract(epoch FROM now())::int) - 7200,
                 extract(epoch FROM now())::int - 172800) FROM ha_node) _ (routine)
-        WHERE parts IS NOT NULL AND hk ->> 'hk_@subject_mode' = '1'
+        WHERE parts IS NOT NULL
     )
     SELECT coalesce(json_agg(json_build_object(
         'Subject', '@subject', 'Table', '@table', 'Id', id, 'Name', label, 'Oldest', oldest)), '[]')
     FROM (
         SELECT id, label, oldest FROM edges, LATERAL (SELECT CASE unit WHEN 'chunk' THEN (%s)
-            ELSE (SELECT min(clock) FROM @table WHERE %s AND clock < edge) END OFFSET 0) _ (oldest)
+            ELSE (@rows) END OFFSET 0) _ (oldest)
         WHERE oldest IS NOT NULL ORDER BY id LIMIT 10000) overdue$$,
-    -- From 7.4 on, each setting is a row. Its type is 2 for a number.
-    CASE WHEN EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('config') AND attname = 'hk_history_mode')
-        THEN $$SELECT to_jsonb(config) FROM config$$
-        ELSE $$SELECT jsonb_object_agg(name, CASE type WHEN 2 THEN value_int::text ELSE value_str END)
-            FROM settings$$ END,
+    options,
     CASE WHEN type IS NULL THEN $$SELECT 0::bigint, '' WHERE false$$
         ELSE $$SELECT DISTINCT hostid, @subject FROM items WHERE value_type = @type AND left(@subject, 1) = '{'$$ END,
     query,
     CASE WHEN chunked THEN $$SELECT min(range_start_integer) FROM timescaledb_information.chunks
         WHERE hypertable_schema = current_schema AND hypertable_name = '@table' AND range_end_integer <= edge$$
-        ELSE $$SELECT NULL::int$$ END,
-    filter), '@subject', subject), '@table', name), '@type', coalesce(type, 0)::text), '@chunked', chunked::text)
+        ELSE $$SELECT NULL::int$$ END),
+    format('SELECT min(clock) FROM @table WHERE %s AND clock < edge', filter), options),
+    '@subject', subject), '@table', name), '@type', coalesce(type, 0)::text), '@chunked', chunked::text)
 FROM tables JOIN sources ON kind = CASE WHEN type IS NULL THEN 'table' ELSE 'items' END,
+    -- From 7.4 on, each setting is a row. Its type is 2 for a number.
+    (SELECT CASE WHEN EXISTS (
+            SELECT FROM pg_attribute WHERE attrelid = to_regclass('config') AND attname = 'hk_history_mode')
+        THEN $$SELECT to_jsonb(config) FROM config$$
+        ELSE $$SELECT jsonb_object_agg(name, CASE type WHEN 2 THEN value_int::text ELSE value_str END)
+            FROM settings$$ END) of_zabbix (options),
     LATERAL (SELECT to_regclass('timescaledb_information.chunks') IS NOT NULL AND EXISTS (
         SELECT FROM pg_inherits JOIN pg_class parent ON parent.oid = inhparent
         WHERE inhparent = to_regclass(name) AND parent.relkind = 'r')) _ (chunked)

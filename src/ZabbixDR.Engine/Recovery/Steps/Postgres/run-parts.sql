@@ -1,5 +1,6 @@
 -- The body of a block that runs named statements, each of which returns one value. One that fails, such as on a table
--- that is missing or locked, does not keep the others from running.
+-- that is missing or locked, does not keep the others from running. A statement that returns a query (WITH) has that
+-- run in its place. It may read thousands of partitions, so it is rolled back, which frees its locks.
 -- Settings: zabbixdr.schema, an OID; zabbixdr.parts, a query for names and statements. The result: zabbixdr.answer.
 DECLARE
     part record;
@@ -13,6 +14,13 @@ BEGIN
     FOR part IN EXECUTE format('SELECT * FROM (%s) parts (name, statement)', current_setting('zabbixdr.parts')) LOOP
         BEGIN
             EXECUTE part.statement INTO value;
+            IF value LIKE 'WITH %' THEN
+                BEGIN
+                    EXECUTE value INTO value;
+                    RAISE SQLSTATE 'ZD000';
+                EXCEPTION WHEN SQLSTATE 'ZD000' THEN NULL;
+                END;
+            END IF;
             results := results || value::jsonb;
             names := names || part.name::text;
         EXCEPTION WHEN OTHERS THEN
