@@ -13,8 +13,26 @@ namespace ZabbixDR.Engine.Zabbix;
 /// <param name="schema">Zabbix's schema.</param>
 internal sealed class OwnerQuery(INode primary, PostgresSettings server, ZabbixSchema schema)
 {
-    private static readonly string s_script = "SET lock_timeout = '1min'; SET jit = off;\n"
-        + OwnerCall.Script(":owner", "BEGIN RETURN QUERY EXECUTE $1; END", ":'query'");
+    private const string Search = "the search in Zabbix's tables";
+    private const string Rows = "BEGIN RETURN QUERY EXECUTE $1; END";
+
+    // Only a rollback frees the locks of a statement.
+    private const string Values =
+        """
+        DECLARE statement text; value text;
+        BEGIN
+            FOR statement IN EXECUTE $1 LOOP
+                BEGIN
+                    EXECUTE statement INTO value;
+                    RAISE SQLSTATE 'ZD000';
+                EXCEPTION WHEN SQLSTATE 'ZD000' THEN NULL;
+                END;
+                CONTINUE WHEN value IS NULL;
+                RETURN NEXT value;
+                EXIT WHEN @is_first_enough;
+            END LOOP;
+        END
+        """;
 
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
 
@@ -30,14 +48,24 @@ internal sealed class OwnerQuery(INode primary, PostgresSettings server, ZabbixS
     }
 
     /// <summary>Runs a query for one column of text, as the owner of the table of hosts.</summary>
-    public Task<IReadOnlyList<string>> SelectAsync(string query, CancellationToken cancellation) => RunAsync(
-        "the search in Zabbix's tables",
-        $"""
-        SELECT {SqlText.Literal(query)} AS query, relowner::regrole AS owner
-        FROM pg_class WHERE oid = format('%I.hosts', :'schema')::regclass \gset
+    public Task<IReadOnlyList<string>> SelectAsync(string query, CancellationToken cancellation) =>
+        RunAsync(Search, AsOwnerOfHosts(query), cancellation);
 
-        """,
-        cancellation);
+    /// <summary>
+    /// Runs statements one after the other, and returns the value of each that has one. Each frees its locks, because
+    /// the server has too few for the partitions of years.
+    /// </summary>
+    /// <param name="statements">A query for the statements.</param>
+    /// <param name="isFirstEnough">Whether to stop at the first value.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    public async Task<IReadOnlyList<string>> EachAsync(
+        string statements, bool isFirstEnough, CancellationToken cancellation)
+    {
+        var lines = new List<string>();
+        var body = Values.Replace("@is_first_enough", $"{isFirstEnough}", StringComparison.Ordinal);
+        await CallAsync(Search, AsOwnerOfHosts(statements), body, lines.Add, cancellation).ConfigureAwait(false);
+        return lines;
+    }
 
     /// <summary>Runs a query, and returns its lines.</summary>
     /// <param name="title">Its purpose, for messages.</param>
@@ -51,10 +79,23 @@ internal sealed class OwnerQuery(INode primary, PostgresSettings server, ZabbixS
     }
 
     /// <summary>The same, and passes on each line as it arrives.</summary>
-    public Task RunAsync(string title, string preparation, Action<string> onLine, CancellationToken cancellation)
+    public Task RunAsync(string title, string preparation, Action<string> onLine, CancellationToken cancellation) =>
+        CallAsync(title, preparation, Rows, onLine, cancellation);
+
+    private static string AsOwnerOfHosts(string query) =>
+        $"""
+        SELECT {SqlText.Literal(query)} AS query, relowner::regrole AS owner
+        FROM pg_class WHERE oid = format('%I.hosts', :'schema')::regclass \gset
+
+        """;
+
+    // Through standard input: a list of ids can be too long for an argument.
+    private Task<CommandResult> CallAsync(
+        string title, string preparation, string body, Action<string> onLine, CancellationToken cancellation)
     {
-        // Through standard input: a list of ids can be too long for an argument.
-        var psql = new Psql(server).WithScript(title, schema.SetVariable + preparation + s_script, s_limit);
+        var script = $"{schema.SetVariable}{preparation}SET lock_timeout = '1min'; SET jit = off;\n"
+            + OwnerCall.Script(":owner", body, ":'query'");
+        var psql = new Psql(server).WithScript(title, script, s_limit);
         return primary.RunAsync(psql.ToObserving(), onLine, cancellation);
     }
 }

@@ -20,6 +20,15 @@ internal sealed record ValueTable(
     /// <summary>The times for which a partition or chunk exists, in order. <c>To</c> is the second after one.</summary>
     public IReadOnlyList<(long From, long To)> FindPlaces() => Joined(Periods ?? [new Period(null, null)]);
 
+    /// <summary>All time, in ranges with so few partitions or chunks that a query can lock them.</summary>
+    public IEnumerable<(long From, long To)> DividePeriods()
+    {
+        const int Most = 250;
+        var starts = (Periods ?? []).Select(period => period.From).OfType<long>().Order().Chunk(Most).Skip(1);
+        long[] limits = [int.MinValue, .. starts.Select(some => some[0]), int.MaxValue];
+        return limits.Zip(limits.Skip(1));
+    }
+
     // Years of daily partitions become one range.
     private static List<(long From, long To)> Joined(IEnumerable<Period> periods)
     {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
@@ -27,17 +28,20 @@ internal sealed record ZabbixCollection(TimeSpan? NewestAge)
             schema = await ZabbixSchema.FindAsync(session, cancellation).ConfigureAwait(false);
         }
 
-        if (schema?.Owner is not { } owner)
+        if (schema?.Owner is null)
         {
             return new ZabbixCollection(NewestAge: null);
         }
 
         var latest = (now + ClockSkew.Tolerance).ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
-        var query = SqlText.Literal(s_query.Replace("@latest", latest, StringComparison.Ordinal)
-            .Replace("@schema", schema.Quoted, StringComparison.Ordinal));
-        var variables = $"SELECT {query} AS query, {SqlText.Literal(SqlText.Identifier(owner))} AS owner \\gset\n";
+        var query = Regex.Replace(s_query, "@(latest|literal|schema)", name => name.Value switch
+        {
+            "@latest" => latest,
+            "@literal" => SqlText.Literal(schema.Quoted),
+            _ => schema.Quoted,
+        });
         var lines = await new OwnerQuery(primary, settings, schema)
-            .RunAsync("the search for Zabbix's newest value", variables, cancellation).ConfigureAwait(false);
+            .EachAsync(query, isFirstEnough: true, cancellation).ConfigureAwait(false);
         return new(lines is [.., var last] && long.TryParse(last, CultureInfo.InvariantCulture, out var seconds)
             ? TimeSpan.FromSeconds(Math.Max(0, now.ToUnixTimeSeconds() - seconds))
             : null);

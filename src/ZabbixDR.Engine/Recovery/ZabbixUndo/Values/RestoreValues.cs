@@ -49,7 +49,10 @@ internal sealed class RestoreValues(UndoSource source, IReadOnlyList<UndoPart> p
 
         if (tables.Where(table => lacking?.Contains(table.Name) == false).ToList() is [_, ..] complete)
         {
-            var uncounted = await CountAsync(Writer.SelectAsync, Writer.Schema, restored, complete, cancellation)
+            var query = new OwnerQuery(Writer.Primary, Writer.Server, Writer.Schema);
+            var uncounted = await CountAsync(
+                (sql, stop) => query.EachAsync(sql, isFirstEnough: false, stop), Writer.Schema, restored, complete,
+                cancellation)
                 .ConfigureAwait(false);
             operation.Warn(uncounted);
         }
@@ -125,17 +128,24 @@ internal sealed class RestoreValues(UndoSource source, IReadOnlyList<UndoPart> p
         Func<string, CancellationToken, Task<IReadOnlyList<string>>> select, ZabbixSchema schema,
         List<UndoPart> restored, IReadOnlyList<ValueTable> tables, CancellationToken cancellation)
     {
-        var counts = tables.Select(table =>
-            $"(SELECT count(*) FROM {schema.Quoted}.{table.Name} WHERE itemid = ANY (items) AND clock <= time)");
+        var periods = tables.SelectMany(table => table.DividePeriods()
+            .Select(period => $"({SqlText.Literal($"{schema.Quoted}.{table.Name}")}, {period.From}, {period.To})"));
         var rows = restored.Select((part, index) =>
-            $"({index}, '{{{string.Join(',', part.Result.Items)}}}'::bigint[], "
+            $"({index}, '{{{string.Join(',', part.Result.Items)}}}', "
             + $"{part.Path.CommittedAt!.Value.ToUnixTimeSeconds()})");
-        var query = $"SELECT ({string.Join(" + ", counts)})::text "
-            + $"FROM (VALUES {string.Join(", ", rows)}) parts (number, items, time) ORDER BY number";
+        var query = $"""
+            SELECT format(
+                'SELECT %L || count(*) FROM %s WHERE itemid IN (SELECT unnest(%L::bigint[])) '
+                    || 'AND clock >= %s AND clock < %s',
+                number || ' ', name, items, first, least(next, time + 1))
+            FROM (VALUES {string.Join(", ", rows)}) parts (number, items, time),
+                (VALUES {string.Join(", ", periods)}) periods (name, first, next)
+            """;
         var (lines, failure) = await DrException.TryAsync(() => select(query, cancellation)).ConfigureAwait(false);
-        foreach (var (part, line) in restored.Zip(lines ?? []))
+        foreach (var numbers in (lines ?? []).Select(line => line.Split(' ')))
         {
-            part.ValuesFound += long.Parse(line, CultureInfo.InvariantCulture);
+            restored[int.Parse(numbers[0], CultureInfo.InvariantCulture)].ValuesFound +=
+                long.Parse(numbers[1], CultureInfo.InvariantCulture);
         }
 
         var names = string.Join(", ", tables.Select(table => table.Name));
