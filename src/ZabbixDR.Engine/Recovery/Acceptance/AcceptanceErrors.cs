@@ -11,6 +11,10 @@ namespace ZabbixDR.Engine.Recovery.Acceptance;
 /// <param name="server">The server on that data.</param>
 internal sealed class AcceptanceErrors(string node, string what, StandaloneServer server)
 {
+    /// <summary>The remedy for unlogged tables, without the command that continues.</summary>
+    public const string SaveUnloggedRows = $"{NotInUse} No backup has their rows. If the old server still has them, "
+        + "dump them there with pg_dump, and load them afterwards.";
+
     private const string NotInUse = "This data is not in use.";
 
     private string Database => server.Settings.Database;
@@ -123,8 +127,7 @@ internal sealed class AcceptanceErrors(string node, string what, StandaloneServe
         node,
         what,
         $"these tables of Zabbix are unlogged, and have come back empty: {tables.Listed}",
-        $"{NotInUse} No backup has their rows. If the old server still has them, dump them there with pg_dump, and "
-            + $"load them afterwards. To continue with the empty tables: {ResumeDamaged}.").CausedBy(tables);
+        $"{SaveUnloggedRows} To continue with the empty tables: {ResumeDamaged}.").CausedBy(tables);
 
     /// <error>The recovered database has damage that REINDEX or ANALYZE cures.</error>
     private DrException RecoveredDataNeedsRepair(DamagedData damage)

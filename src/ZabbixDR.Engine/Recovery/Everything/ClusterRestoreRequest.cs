@@ -233,7 +233,8 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
                 StopAtWalGap = StopAtWalGap || other.AcceptsLoss,
                 AcceptDamage = AcceptDamage || other.AcceptsDamage,
             };
-            return (other.Failure, other.Advise(changed.Command(), canServe: false) with { Request = changed });
+            var advice = other.Advise(changed.Command(), canServe: false);
+            return (other.FailureBeside(advice), advice with { Request = changed });
         }
 
         var early = RecoverToTarget.TimelineLeftEarly(plan, failure);
@@ -270,8 +271,9 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
         if (failure.Cause is UnloggedTables)
         {
             var accepting = restore with { AcceptDamage = true };
-            var advice = new NextRecovery(failure, restore.Timeline).Advise(accepting.Command(), canServe: false);
-            return (failure, advice with { Request = accepting });
+            var unlogged = new NextRecovery(failure, restore.Timeline);
+            var advice = unlogged.Advise(accepting.Command(), canServe: false);
+            return (unlogged.FailureBeside(advice), advice with { Request = accepting });
         }
 
         var next = new NewAttempt(restore.Command(), null, UndoesFirst: false) { IsOnlyWay = true, Request = restore };

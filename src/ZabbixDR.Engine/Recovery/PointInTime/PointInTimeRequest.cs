@@ -214,7 +214,8 @@ public sealed record PointInTimeRequest(
                 StopAtWalGap = StopAtWalGap || other.AcceptsLoss,
                 AcceptDamage = AcceptDamage || other.AcceptsDamage,
             };
-            return (other.Failure, other.Advise(changed.Command(), canServe) with { Request = changed.IfLatest });
+            var advice = other.Advise(changed.Command(), canServe);
+            return (other.FailureBeside(advice), advice with { Request = changed.IfLatest });
         }
 
         var restore = plan.Step<RestoreBackupSet>();

@@ -44,6 +44,11 @@ internal sealed record NextRecovery(DrException Failure, int? Timeline)
             : next with { Failure = failure.WithOnly($"{left.Finding} {failure.Remedy}") };
     }
 
+    /// <summary>The error to show with the advice, which names the command unless it is a last resort.</summary>
+    public DrException FailureBeside(NewAttempt advice) => Failure.Cause is UnloggedTables && !advice.IsLastResort
+        ? Failure.WithOnly(AcceptanceErrors.SaveUnloggedRows)
+        : Failure;
+
     /// <summary>The advice for the failed run.</summary>
     /// <param name="command">The recovery with these changes.</param>
     /// <param name="canServe">Whether the old data took writes until the run stopped it.</param>
