@@ -4,13 +4,16 @@ using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Everything;
 using ZabbixDR.Engine.Recovery.Everything.Surviving;
+using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Files;
+using ZabbixDR.Engine.Recovery.Steps.History;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.SingleServer;
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Everything;
 
@@ -93,6 +96,46 @@ public sealed class SingleServerRebuildPlanTests
         Assert.Equal(count ? facts.Target.AsidePath : facts.Target.DataDirectory, carry.From);
     }
 
+    [Theory]
+    [InlineData(true, false, true)]
+    [InlineData(true, true, false)]
+    [InlineData(false, false, false)]
+    public void The_history_is_carried_from_old_data_of_the_same_database_unless_it_is_given_up(
+        bool isOwn, bool skips, bool isCarried)
+    {
+        var facts = WithOldData(isOwn, OnDebian.Chosen with { GoesBack = true, SkipHistory = skips });
+
+        Assert.Equal(isCarried, Plan(facts).Steps.OfType<KeepHistory>().Any());
+    }
+
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void A_demand_for_the_history_is_refused_if_the_host_has_no_later_values(bool isOwn, bool goesBack)
+    {
+        var facts = WithOldData(isOwn, OnDebian.Chosen with { GoesBack = goesBack, KeepHistory = true });
+
+        var refusal = Assert.Throws<DrException>(
+            () => ClusterRestorePlan.Draft(_world.Session, Running(isEmpty: true), facts, "one"));
+
+        Assert.Equal("HistoryNotOnHost", refusal.Id);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_error_for_unlogged_tables_names_the_command_only_if_the_advice_does_not(bool canServe)
+    {
+        var failure = DrException.Of(DrErrorKind.InvalidData, "pg-a", "Checking", "empty", "Resume-DrRun one.")
+            .CausedBy(new UnloggedTables(["public.history"]));
+        var next = new NextRecovery(failure, 1) { AcceptsDamage = true };
+
+        var advice = next.Advise(new CmdletCall("Restore-DrCluster"), canServe);
+
+        Assert.Equal(canServe, advice.IsLastResort);
+        Assert.Equal(canServe, next.FailureBeside(advice).Message.Contains("Resume-DrRun", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void No_step_and_no_phase_speaks_of_a_cluster()
     {
@@ -150,6 +193,17 @@ public sealed class SingleServerRebuildPlanTests
                 ["pg-a"] = new(data, linked.ToLookup(word => word, _ => $"{data}/{folder}")),
             },
         };
+    }
+
+    private ClusterToRestore WithOldData(bool isOwn, CutoverNotes chosen)
+    {
+        var facts = OnDebian;
+        var control = new ControlFile("shut down", 1, default, 0, default, 1 << 24)
+        {
+            SystemIdentifier = isOwn ? facts.Path.Set.SystemIdentifier : "42",
+        };
+        var data = new SurvivingData("/data", Array.Empty<string>().ToLookup(word => word)) { Control = control };
+        return facts with { Chosen = chosen, Found = new Dictionary<string, SurvivingData> { ["pg-a"] = data } };
     }
 
     private void RequireOrder(ClusterToRestore facts, params Type[] kinds) =>
