@@ -25,7 +25,11 @@ internal static class PointInTimeOutline
             (true, false) => $"once the restore has begun, only from a standby, and only {Rollback("Patroni")}",
             _ => Rollback(isAlone ? "PostgreSQL" : "Patroni"),
         };
-        var keepsHistory = plan.First<KeepHistory>() is not null;
+        var history = plan.First<KeepHistory>();
+        var keepsHistory = history is KeepHistory { LacksTables: false };
+        string[] lost = history is null || keepsHistory
+            ? []
+            : [$"the history and trends since the target are lost: {KeepHistory.NoTables}"];
         var until = Until(request, keepsHistory);
         return new PlanOutline(Keeps(request, keepsHistory), $"{start} {until}", rollback)
         {
@@ -33,6 +37,7 @@ internal static class PointInTimeOutline
             [
                 .. plan.Observed.Where(fact => fact.Name == PointInTimePlan.SchemaObserved).Select(
                     fact => $"history, alerts, logins and retention are not looked after: {fact.Value}"),
+                .. lost,
             ],
             Loses = asks ? $"{plan.Loses}; and all further commits until the cutover" : null,
             Down = (plan.First<FenceUnit>(), ServiceIsUp(plan)),
@@ -78,6 +83,6 @@ internal static class PointInTimeOutline
         PlanPhase.From<FenceUnit>("Stop the service"),
         new("Start it on the recovered data", step => step is MoveDataAside or { PointOfNoReturn: true }),
         PlanPhase.From<TakeFullBackup>($"Back up, and verify the {database}"),
-        PlanPhase.From<KeepHistory>("Carry the history over"),
+        new("Carry the history over", step => step is KeepHistory { LacksTables: false }),
     ];
 }

@@ -227,11 +227,7 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
     /// <summary>Carries the history over while the service runs, and deletes the work files.</summary>
     public virtual IEnumerable<DrPlanStep?> Complete() =>
     [
-        !recovery.KeepsHistory ? null : KeepHistory.Plan(Target, Postgres.User, Set, Request.ExcludedItems) with
-        {
-            IsDefault = !Request.KeepHistory,
-            MayBeUnreadable = !Request.KeepHistory && Primary is null,
-        },
+        recovery.KeepsHistory ? CarryHistoryOver() : null,
         .. FinalSteps.DeleteWorkFiles(Target, BackupNode),
     ];
 
@@ -257,6 +253,16 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
 
     protected StopLeftoverServer StopLeftover(ServerToRecover server, string why) =>
         StopLeftoverServer.Plan(server.Node, server.DataDirectory, server.BinDirectory, Postgres.User, why);
+
+    private KeepHistory CarryHistoryOver()
+    {
+        var step = KeepHistory.Plan(Target, Postgres.User, Set, Request.ExcludedItems) with
+        {
+            IsDefault = !Request.KeepHistory,
+            MayBeUnreadable = !Request.KeepHistory && Primary is null,
+        };
+        return recovery.LacksTables ? step.WithoutTables() : step;
+    }
 
     private ExaminingStep WithDefaults(ExaminingStep step) =>
         step with { GoesBack = recovery.GoesBack, KeepsHistory = recovery.KeepsHistory };

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Globalization;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
@@ -26,6 +27,8 @@ public static class PointInTimePlan
     private const string CachedValues =
         "the values that Zabbix has kept in memory during the outage, because the recovery stops it";
 
+    private const string DatabaseMissing = "3D000";
+
     internal const StateParts Parts = StateParts.Etcd | StateParts.ServerProcesses;
 
     /// <summary>
@@ -39,7 +42,8 @@ public static class PointInTimePlan
     /// <c>PrimaryUnknown</c>, <c>SeveralServersWrite</c>, <c>ClusterPaused</c>, <c>NotAServer</c>,
     /// <c>ServerNotFenced</c>, <c>DataDirectoryUnfit</c>, <c>DataRoomMissing</c>, <c>EtcdHasNoHealthyMember</c>,
     /// <c>EtcdSplit</c>, <c>SectionMissing</c>, <c>LockHeld</c>, <c>WalVolumeNotMounted</c>, <c>WalFolderUnusable</c>,
-    /// <c>StandbyAttached</c>, <c>TopologyDiffers</c>, and the errors of nodes and servers that do not answer.
+    /// <c>StandbyAttached</c>, <c>TopologyDiffers</c>, <c>HistoryTablesMissing</c>, and the errors of nodes and servers
+    /// that do not answer.
     /// </exception>
     public static Task<DrPlan> MakeAsync(
         DeploymentSession deployment, PointInTimeRequest request, CancellationToken cancellation) =>
@@ -60,10 +64,11 @@ public static class PointInTimePlan
         state = state.With(new() { Hosts = [.. hosts] });
         var unknownSchema = await FindUnknownSchemaAsync(deployment, state, request, cancellation)
             .ConfigureAwait(false);
+        var lacksTables = await LacksTablesAsync(deployment, state, cancellation).ConfigureAwait(false);
         var facts = await RecoveryFacts.ReadAsync(deployment, state, off, request, run, cancellation)
             .ConfigureAwait(false);
         var others = await OtherDatabases.ReadAsync(deployment, facts, cancellation).ConfigureAwait(false);
-        facts = facts with { OtherDatabases = others, UnknownSchema = unknownSchema };
+        facts = facts with { OtherDatabases = others, UnknownSchema = unknownSchema, LacksTables = lacksTables };
         return Draft(deployment, state, facts, request).ToPlan(deployment, run, request);
     }
 
@@ -87,7 +92,7 @@ public static class PointInTimePlan
         var phases = PointInTimePhases.Of(deployment, recovery);
         var along = request.Timeline is { } timeline ? $" on timeline {timeline}" : "";
         along += facts.Path.Gap is null ? "" : ", up to the gap in the WAL";
-        var commits = recovery.KeepsHistory && facts.Loss.Since is not null
+        var commits = recovery is { KeepsHistory: true, LacksTables: false } && facts.Loss.Since is not null
             ? $"except history and trends, {facts.Loss.Text}"
             : phases.Loses(facts.Loss);
         var cached = recovery is { Primary: null, Zabbix.Count: > 0 } ? $"; and {CachedValues}" : "";
@@ -186,6 +191,24 @@ public static class PointInTimePlan
         return request.KeepHistory || request.SuspendRetention || request.HoldAlerts
             ? throw ZabbixVersion.ZabbixVersionUnknown(node, version, Instead)
             : ZabbixVersion.WhyUnknown(version);
+    }
+
+    // ExaminedData.Note asks the same of the old data during the run. Without an answer, the run finds it out.
+    private static async Task<bool> LacksTablesAsync(
+        DeploymentSession deployment, DeploymentState state, CancellationToken cancellation)
+    {
+        const string Query = "SELECT oid::text FROM pg_class WHERE relname = 'items' AND relkind IN ('r', 'p')";
+        if (state.Primary is not { } primary)
+        {
+            return false;
+        }
+
+        var (tables, failure) = await DrException.TryAsync(() => deployment.Postgres.ReadInAsync(
+            deployment.Nodes.Get(primary.Name),
+            null,
+            (session, stop) => session.QueryAsync("Finding Zabbix's items", Query, row => row.GetString(0), stop),
+            cancellation)).ConfigureAwait(false);
+        return tables is [] || failure?.InnerException is DbException { SqlState: DatabaseMissing };
     }
 
     private static string[] LinkByHand(ServerToRecover target) => target.FormerWal is { } path

@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.PgBackRest.Restore;
 using ZabbixDR.Engine.Recovery.PointInTime.Steps;
+using ZabbixDR.Engine.Recovery.Steps.History;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
@@ -54,6 +55,9 @@ internal sealed record PointInTimeRecovery(
 
     /// <inheritdoc cref="RecoveryFacts.UnknownSchema"/>
     public string? UnknownSchema { get; init; }
+
+    /// <inheritdoc cref="RecoveryFacts.LacksTables"/>
+    public bool LacksTables { get; init; }
 
     /// <summary>The step that looks for members of Patroni that the recovery does not stop.</summary>
     public VerifyNoOtherLeader? NoOtherLeader { get; init; } = EtcdMember is null
@@ -113,10 +117,16 @@ internal sealed record PointInTimeRecovery(
             throw obstacle;
         }
 
+        if (facts.LacksTables && request.KeepHistory)
+        {
+            throw HistoryErrors.HistoryTablesMissing(target);
+        }
+
         facts.OtherDatabases.RequireConsent(recovery.Undoes, request);
         return recovery with
         {
             UnknownSchema = facts.UnknownSchema,
+            LacksTables = facts.LacksTables,
             Links = facts.Links ?? recovery.Links,
             Off = facts.Off,
             OtherDatabases = facts.OtherDatabases,

@@ -43,6 +43,9 @@ internal sealed record RecoveryFacts(
     /// <summary>Why the module does not write to the tables of the Zabbix in use; null if it does.</summary>
     public string? UnknownSchema { get; init; }
 
+    /// <summary>Whether the primary is known to lack Zabbix's tables, so that it has no history to carry.</summary>
+    public bool LacksTables { get; init; }
+
     /// <summary>The primary's archiver; null without a primary.</summary>
     public PgArchiver? Archiver { get; init; }
 

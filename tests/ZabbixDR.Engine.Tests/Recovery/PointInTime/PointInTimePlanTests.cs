@@ -12,6 +12,7 @@ using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Tests.Observation;
 using ZabbixDR.Engine.Tests.Recovery.Copy.Drill;
+using ZabbixDR.Engine.Tests.Recovery.Simulation;
 using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
 using static ZabbixDR.Engine.Tests.Recovery.SamplePlanning;
 
@@ -199,6 +200,32 @@ public sealed class PointInTimePlanTests
             ],
             draft => Assert.Empty(draft.Steps.OfType<KeepHistory>()));
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_prompt_promises_the_history_only_if_the_old_data_has_Zabbixs_tables(bool isDropped)
+    {
+        var loss = new RecoveryLoss("all later commits") { Since = Now };
+        var draft = Draft(Healthy, change: facts => facts with { Loss = loss, LacksTables = isDropped });
+        var plan = SimulatedPlans.Plan(Session, Run, s_request, draft.Title, draft.Steps) with { Loses = draft.Loses };
+
+        var outline = s_request.Outline(plan);
+
+        string[] promises =
+        [
+            plan.Loses!, outline.Loses!, outline.Keeps,
+            string.Concat(outline.Phases.Where(phase => plan.Steps.Any(phase.Begins.Invoke)).Select(one => one.Name)),
+        ];
+        Assert.All(promises, text => Assert.Equal(!isDropped, text.Contains("history", StringComparison.Ordinal)));
+        Assert.StartsWith(isDropped ? "Record" : "Carry", plan.First<KeepHistory>()!.What, StringComparison.Ordinal);
+        Assert.Equal(isDropped, outline.Beware.Any(text => text.Contains("are lost", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void A_demand_for_the_history_of_dropped_tables_is_refused() => Assert.Equal(
+        "HistoryTablesMissing",
+        Refusal(() => Draft(Healthy, s_request with { KeepHistory = true }, all => all with { LacksTables = true })));
 
     [Fact]
     public void A_copy_that_does_not_fit_is_refused() => Assert.Same(

@@ -199,9 +199,11 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
         await writing;
         await new LabPgBackRest(Lab).ArchiveWalAsync(Leader);
 
-        Fixture.Session.Run(
-            "Find-PgRecoveryTarget ([DateTimeOffset]::UtcNow.AddMinutes(-5)) | Where-Object DroppedDatabases | "
-                + "Restore-PgPointInTime -Exclusive -Confirm:$false").Require();
+        const string Recover = "Find-PgRecoveryTarget ([DateTimeOffset]::UtcNow.AddMinutes(-5)) | "
+            + "Where-Object DroppedDatabases | Restore-PgPointInTime -Exclusive -Confirm:$false";
+        var refused = Fixture.Session.Run($"{Recover} -KeepHistory").SingleError;
+        Assert.StartsWith("HistoryTablesMissing,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
+        Fixture.Session.Run(Recover).Require();
 
         await Lab.WaitHealthyAsync();
         await IsBackAsync();

@@ -111,6 +111,32 @@ public sealed partial class RecoveredDataTests(LabFixture fixture, ITestOutputHe
     }
 
     [Fact]
+    public async Task No_prompt_promises_the_history_of_tables_that_were_dropped()
+    {
+        const string Lost = "since the target are lost: the old data has none of Zabbix's tables";
+        var recover = $"Restore-PgPointInTime '{await ClockAsync():O}'";
+        await Lab.QueryAsync(Leader, "zabbix", "DROP OWNED BY zabbix CASCADE");
+        try
+        {
+            var refused = Fixture.Session.Run($"{recover} -KeepHistory -Confirm:$false").SingleError;
+            var said = Regex.Replace(await AnswerAsync(recover, "Y", "Y"), @"\s+", " ");
+
+            output.WriteLine(said);
+            Assert.StartsWith("HistoryTablesMissing,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
+            Assert.DoesNotMatch("except history|Keeps: history|with its history|Carry the history", said);
+            Assert.Equal(2, Regex.Count(said, "Keeps: a copy of the old data"));
+            Assert.Contains($"the history and trends {Lost}", said, StringComparison.Ordinal);
+            Assert.Contains($"The history and trends {Lost}", said, StringComparison.Ordinal);
+            await GoOnAsync(isEmptied: false);
+            await LeftNothingAsync();
+        }
+        finally
+        {
+            await Lab.ResetAsync();
+        }
+    }
+
+    [Fact]
     public async Task In_place_the_ids_and_names_of_the_old_database_are_read_first()
     {
         await ZabbixAsync("CREATE SEQUENCE IF NOT EXISTS examined_seq");

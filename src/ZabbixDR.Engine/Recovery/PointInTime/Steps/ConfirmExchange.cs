@@ -133,7 +133,8 @@ internal sealed record ConfirmExchange : ExaminingStep
         var nothing = isBack ? [] : new[] { "found no table, host or template that comes back" };
         var after = last is { } commit ? $"{commit.UtcDateTime:u}" : "the target";
         var risks = data.Risks(chosen).Concat(data.Decide(chosen).Findings);
-        var keepsHistory = data.Note(chosen) is { KeepHistory: true, HasNoLaterValues: false } noted
+        var noted = data.Note(chosen);
+        var keepsHistory = noted is { KeepHistory: true, HasNoLaterValues: false }
             && (Request.KeepHistory || noted.WhyNoHistory is null);
         UserOption?[] options = [chosen.HoldAlerts ? null : s_hold, chosen.SuspendRetention ? null : s_suspend];
         return new UserQuestion(
@@ -150,7 +151,9 @@ internal sealed record ConfirmExchange : ExaminingStep
                 .. QuestionPart.Essentials(
                     $"{(keepsHistory ? "except history and trends, " : "")}all commits after {after}"
                         + OtherDatabases,
-                    keepsHistory ? PointInTimeOutline.Keeps(Request, keepsHistory) : "the old data, with its history",
+                    keepsHistory || noted.HasNoLaterValues
+                        ? PointInTimeOutline.Keeps(Request, keepsHistory)
+                        : "the old data, with its history",
                     $"from your confirmation {PointInTimeOutline.Until(Request, keepsHistory)}",
                     PointInTimeOutline.Rollback(Deployment.Layout.Service)),
             ],

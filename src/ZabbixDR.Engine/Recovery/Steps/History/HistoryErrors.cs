@@ -1,7 +1,6 @@
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs.Plans;
 
-
 namespace ZabbixDR.Engine.Recovery.Steps.History;
 
 /// <summary>The errors of carrying history over a recovery.</summary>
@@ -26,6 +25,14 @@ public static class HistoryErrors
         "Planning the rebuild",
         "-KeepHistory needs old data of the same database that is newer than the target, and the host has none",
         "Mount the old data volume, or rebuild without -KeepHistory.");
+
+    /// <error>-KeepHistory was given, but Zabbix's tables were dropped from the data in use.</error>
+    internal static DrException HistoryTablesMissing(string node) => DrException.Refusal(
+        DrErrorKind.Precondition,
+        node,
+        "Planning the recovery",
+        "-KeepHistory reads the data in use, which has none of Zabbix's tables",
+        "Recover without -KeepHistory. The history and trends up to the target come back.");
 
     /// <error>-KeepHistory needs the old data, which -InPlace overwrites.</error>
     internal static DrException KeepHistoryInPlace() => DrException.Refusal(

@@ -15,6 +15,9 @@ namespace ZabbixDR.Engine.Recovery.Steps.History;
 /// </summary>
 internal sealed record KeepHistory : NodeStep
 {
+    /// <summary>Why there is nothing to carry after Zabbix's tables were dropped.</summary>
+    public const string NoTables = "the old data has none of Zabbix's tables";
+
     // The journal is copied to every node.
     private const int MostUnpaired = 1000;
 
@@ -33,6 +36,10 @@ internal sealed record KeepHistory : NodeStep
     /// <summary>Whether the old server was down. Unreadable data is then a loss, and no error.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MayBeUnreadable { get; init; }
+
+    /// <summary>Whether the plan has found no tables to read. The step then only records the loss.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LacksTables { get; init; }
 
     public static KeepHistory Plan(
         ServerToRecover target, string user, PgBackRestBackup set, IReadOnlyList<string> excluded) => new()
@@ -60,6 +67,16 @@ internal sealed record KeepHistory : NodeStep
             Excluded = excluded,
         };
 
+    /// <summary>The step for old data without Zabbix's tables.</summary>
+    public KeepHistory WithoutTables() => this with
+    {
+        What = "Record that the history and trends since the target are lost",
+        Why = $"There is nothing to carry over: {NoTables}. If it has them again by then, their values are copied.",
+        Commands = [$"(PostgreSQL) only if the tables are back: COPY the values that are missing from {Kept}"],
+        Proof = "The journal says that the old data has no later values, or they are committed.",
+        LacksTables = true,
+    };
+
     public override IEnumerable<Prerequisite> Needs() =>
         [new ProgramNeeded(Node!, User, Psql.Program), new ProgramNeeded(Node!, User, "tar")];
 
@@ -71,10 +88,9 @@ internal sealed record KeepHistory : NodeStep
         var notes = await CutoverNotes.FileOf(Run).ReadAsync(Seen, cancellation).ConfigureAwait(false);
         if (notes is { HasNoLaterValues: true })
         {
-            const string Why = "the old data has none of Zabbix's tables";
-            var lost = $"The history and trends since the target are lost: {Why}.";
+            var lost = $"The history and trends since the target are lost: {NoTables}.";
             messages?.Report(new OperationMessage(IsWarning: true, lost));
-            _done = Done(Why, PointInTimeFacts.NoLaterValues, "true");
+            _done = Done(NoTables, PointInTimeFacts.NoLaterValues, "true");
             return;
         }
 
