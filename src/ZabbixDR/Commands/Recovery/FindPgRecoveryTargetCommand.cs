@@ -95,7 +95,8 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
     /// <summary>
     /// Return only transactions that changed one of these tables or indexes: a name with or without its schema, or the
     /// number of a file. Wildcards are permitted. A table includes its partitions and chunks. A dropped table may have
-    /// no name any more.
+    /// no name any more. A transaction that has deleted only sessions, escalations or second factors, as a recovery
+    /// does, counts for its other tables only with -All.
     /// </summary>
     [Parameter, Alias("Relation")]
     [SupportsWildcards, ValidateNotNullOrEmpty]

@@ -41,7 +41,8 @@ internal sealed class TransactionFilter(TransactionSearch search)
         return [.. byTable[true]];
     }
 
-    public bool IsOfTable(PgWalTransaction transaction) => search.Table is null || transaction.Changes.Any(IsAsked);
+    public bool IsOfTable(PgWalTransaction transaction) => search.Table is null
+        || transaction.Changes.Any(change => IsAsked(change) && (change.Deleted > 0 || !IsOnlyHoldback(transaction)));
 
     /// <summary>Selects by what the audit log says, and describes each transaction.</summary>
     /// <param name="audited">The transactions, with their entries.</param>
@@ -76,6 +77,13 @@ internal sealed class TransactionFilter(TransactionSearch search)
         transaction.Changes.Any(change => change.Table.EndsWith(".auditlog", StringComparison.Ordinal))
         && transaction.Changes.Where(change => change.Table == change.File)
             .All(change => change is { Fate: PgRelationFate.Kept, Deleted: 0, Updated: 0 });
+
+    // A recovery's preparation ends sessions and escalations, and updates users and tokens in the same transaction.
+    // That is no loss in those tables, and would stand beside the mistake that a later search looks for.
+    private bool IsOnlyHoldback(PgWalTransaction transaction) => !search.All && !search.IsByAudit
+        && !transaction.IsDestructive
+        && transaction.Changes.Where(change => change.Deleted > 0)
+            .All(change => change.Table.Split('.', 2)[^1] is "sessions" or "escalations" or "mfa_totp_secret");
 
     // Dropped or emptied relations always match. Otherwise the number of changed rows decides.
     private bool IsLargeEnough(PgWalTransaction transaction)

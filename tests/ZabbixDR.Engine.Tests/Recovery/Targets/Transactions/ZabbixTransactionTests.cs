@@ -39,6 +39,25 @@ public sealed class ZabbixTransactionTests
     }
 
     [Theory]
+    [InlineData("users", false, "8 9")]
+    [InlineData("users", true, "7 8 9")]
+    [InlineData("sessions", false, "7 8")]
+    public void The_preparation_of_a_recovery_is_no_loss_of_users(string table, bool all, string expected)
+    {
+        PgWalTransaction[] committed =
+        [
+            Transaction(7, 0, "sessions:3 escalations:1 users:0 users_groups:-1"),
+            Transaction(8, 1, "sessions:3 users:1"),
+            Transaction(9, 2, "media:1 users:0"),
+        ];
+
+        var found = new TransactionFilter(s_search with { Table = name => name == table, All = all })
+            .ByChanges(committed, null);
+
+        Assert.Equal(expected, string.Join(' ', found.Select(one => one.Xid)));
+    }
+
+    [Theory]
     [InlineData("itmes", "No transaction matches -Table. The others changed public.items, public.hosts.")]
     [InlineData("items", null)]
     public void A_search_for_a_mistyped_table_names_the_changed_tables(string table, string? expected)
