@@ -61,8 +61,13 @@ internal static class LostPart
             };
         }
 
+        if (!now.Silent.Contains(node))
+        {
+            return scenario;
+        }
+
         var isLeftOut = now.State.Etcd.LeftOut.Any(member => member.Name == node.Name);
-        return !now.Silent.Contains(node) ? scenario : scenario with
+        scenario = scenario with
         {
             Title = $"{node} does not answer",
             Cause = new StorageOutcome(now.State, name => name != node.Name, null).OutOfReach is [_, ..] storage
@@ -77,6 +82,9 @@ internal static class LostPart
                 : "Power on the host, or replace it.",
             Note = $"On a new host, run {NextCommand.Rebuild(now.State, [node])}.",
         };
+        return now.State.Readings.OldEtcdCluster.Value is { } old && old.Survivor == node.Name
+            ? SplitBrain.OfOldCluster(now, old, node.Name, scenario)
+            : scenario;
     }
 
     private static ScenarioDraft? Etcd(Situation now)

@@ -5,6 +5,8 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>No node of a site answers.</summary>
 internal static class LostSite
 {
+    private const string NewHostsOnly = "The command is for new hosts only.";
+
     public static ScenarioDraft? Judge(Situation now)
     {
         var state = now.State;
@@ -75,6 +77,11 @@ internal static class LostSite
             scenario = scenario with { Evidence = (string[])[.. scenario.Evidence, text] };
         }
 
+        if (now.State.Readings.OldEtcdCluster.Value is { } old && now.State.Node(old.Survivor).Site == site)
+        {
+            return SplitBrain.WithoutRepairedSite(now, old, scenario with { Next = rebuild, Note = NewHostsOnly });
+        }
+
         return now.State.Etcd.IsOldMajorityAway
             ? scenario with
             {
@@ -91,7 +98,7 @@ internal static class LostSite
                 Alone = "if the site's hosts come back, they rejoin by themselves within a few minutes",
                 Decision = "Power on its hosts, or replace them.",
                 Next = rebuild,
-                Note = "The command is for new hosts only.",
+                Note = NewHostsOnly,
             };
     }
 }

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Diagnosis;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -56,6 +57,39 @@ internal static class SplitBrain
                 Next = NextCommand.Systemctl(state, rivals[0].Name, "stop", NodeRole.Etcd),
                 Note = $"{why} Do not start Patroni at their site until they are back in the new cluster.",
             };
+    }
+
+    /// <summary>
+    /// Completes a scenario in which the old cluster serves, and the site of the repair is lost. If that site is off,
+    /// it is no way back: its PostgreSQL would follow the newer timeline in the archive, and fail to start.
+    /// </summary>
+    public static ScenarioDraft WithoutRepairedSite(Situation now, OldEtcdCluster old, ScenarioDraft scenario)
+    {
+        var (primary, lost) = (now.State.Primary!, now.State.Node(old.Survivor).Site);
+        return OfOldCluster(now, old, $"site {lost}", scenario) with
+        {
+            Loses = $"what was written only at the site that you give up: {primary} may lack what site {lost} has "
+                + "committed since the repair",
+            Decision = $"If site {lost} still runs behind a broken network link, stop Zabbix, Patroni and etcd on the "
+                + "hosts that answer, repair the link, and run Get-DrScenario again. If it is off, keep it off, and "
+                + "replace its hosts. Keep their disks for the commits that are only there.",
+        };
+    }
+
+    /// <summary>Completes a scenario in which the old cluster serves, and the repair's survivor is lost.</summary>
+    public static ScenarioDraft OfOldCluster(Situation now, OldEtcdCluster old, string lost, ScenarioDraft scenario)
+    {
+        var members = string.Join(", ", now.State.Etcd.Healthy);
+        var repair = $"run {old.Run} has left {members} out of etcd, and they have formed the old cluster again";
+        return scenario with
+        {
+            Evidence = [.. scenario.Evidence, repair],
+            Alone = $"{lost} does not rejoin. If {old.Survivor} starts as it is, it is a second etcd cluster, and "
+                + "Patroni can run a second primary (split brain)",
+            Decision = $"Keep {lost} off, and replace it.",
+            Note = $"{scenario.Note} If you have added {members} back to etcd by hand since that run, there is "
+                + $"only one cluster: power on {lost}.",
+        };
     }
 
     // The survivor of an abandoned repair comes back as a cluster of one, and with that run's lock.

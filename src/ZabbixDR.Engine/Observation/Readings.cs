@@ -45,6 +45,9 @@ internal sealed record Readings(DrTopology Topology, DateTimeOffset At)
     public Fact<DueBackups> DueBackups { get; init; }
 
     /// <summary>Only <see cref="ReadDiagnosis"/> reads it.</summary>
+    public Fact<OldEtcdCluster> OldEtcdCluster { get; init; }
+
+    /// <summary>Only <see cref="ReadDiagnosis"/> reads it.</summary>
     public Fact<History.RecentWal> RecentWal { get; init; }
 
     /// <summary>Only <see cref="ReadDiagnosis"/> reads them.</summary>

@@ -33,11 +33,13 @@ public static class ReadDiagnosis
             null, "Listing the backup history", stop => BackupHistory.ReadAsync(deployment, state, stop));
         var due = deadline.AskAsync(
             null, "Reading the journals of runs", stop => DueBackups.ReadAsync(deployment, state, stop));
+        var old = deadline.AskAsync<OldEtcdCluster>(
+            null, "Reading the journals of repairs", stop => OldEtcdCluster.ReadAsync(deployment, state, stop)!);
         var runs = RunDiagnosis.ReadAsync(deployment, state, limit, cancellation);
         var wal = state.Primary is null ? Task.FromResult<Fact<RecentWal>>(default) : ReadWalAsync(state, deadline);
         var writers = deadline.AskAsync(
             null, "Looking for a second writer", stop => SecondWriter.FindAsync(deployment, state, [], stop));
-        await Task.WhenAll(histories, nodes, servers, values, alerts, runs, labels, due, wal, writers)
+        await Task.WhenAll(histories, nodes, servers, values, alerts, runs, labels, due, old, wal, writers)
             .ConfigureAwait(false);
         var withClocks = (await nodes.ConfigureAwait(false))
             .Select(async node => WithClock(node, await clocks[node.Name].ConfigureAwait(false)));
@@ -46,6 +48,7 @@ public static class ReadDiagnosis
             Nodes = await Task.WhenAll(withClocks).ConfigureAwait(false),
             BackupHistory = await labels.ConfigureAwait(false),
             DueBackups = await due.ConfigureAwait(false),
+            OldEtcdCluster = await old.ConfigureAwait(false),
             SecondWriters = await writers.ConfigureAwait(false),
             Servers = await servers.ConfigureAwait(false),
             Collection = await values.ConfigureAwait(false),

@@ -171,6 +171,34 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
             () => TryAsync("pg-siteA", $"INSERT INTO {Table} VALUES (2)"));
     }
 
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task If_the_old_members_run_without_the_site_of_the_failover_that_site_is_rebuilt()
+    {
+        await LeadAsync("pg-siteA");
+        fixture.Session.Run("Backup-DrConfiguration -Confirm:$false").Require();
+        await Lab.KillAsync("B");
+        Assert.Single(Failover("-To A -Fenced B").Require().As<DrRun>());
+        await InsertAsync("pg-siteA", 1, 100);
+        await Lab.KillAsync("A");
+        await Lab.StartAsync("B");
+        await UntilAsync("the old site to write", () => TryAsync("pg-siteB", $"INSERT INTO {Table} VALUES (0)"));
+        await ArchiveTimelineAsync("pg-siteB");
+
+        DrScenario? found = null;
+        await UntilAsync("Get-DrScenario to name the old cluster", () =>
+        {
+            found = Assert.Single(fixture.Session.Run("Get-DrScenario").Require().As<DrScenario>());
+            Assert.DoesNotContain("rejoin by themselves", found.Alone, StringComparison.Ordinal);
+            return Task.FromResult(found.Alone.StartsWith("site A does not rejoin", StringComparison.Ordinal));
+        });
+        await Lab.ReplaceAsync("A");
+        fixture.Session.Run($"{found!.Next} -Confirm:$false").Require();
+
+        await FollowAdviceAsync();
+        Assert.Equal("pg-siteB", await Lab.LeaderAsync());
+    }
+
     // PostgreSQL at site A never gets beyond its start: the archive has a timeline that it cannot follow.
     [Fact]
     [Trait("Category", "Campaign")]

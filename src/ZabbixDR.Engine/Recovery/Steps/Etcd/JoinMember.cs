@@ -8,7 +8,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
 /// Starts etcd without data on a node, with the settings to join the existing cluster or to found a new one. The
 /// settings are files under /run, which a reboot deletes. Once etcd has data, it ignores them.
 /// </summary>
-internal sealed record JoinMember : NodeStep, ILiftsFence
+internal sealed record JoinMember : NodeStep, ILiftsFence, IChangesEtcdMembers
 {
     private const string Script =
         """

@@ -8,7 +8,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
 /// <summary>
 /// Replaces the data in use by the restored data, with two renames within one directory. The old data is kept.
 /// </summary>
-internal sealed record SwapMember : NodeStep
+internal sealed record SwapMember : NodeStep, IChangesEtcdMembers
 {
     // The script can be repeated after a stop at any point: each rename is done only if its result is missing. Only
     // `member` is renamed, so the data directory keeps its owner and mode, and may be a mount point. The old data gets

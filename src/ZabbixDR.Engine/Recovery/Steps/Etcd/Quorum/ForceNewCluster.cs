@@ -8,7 +8,7 @@ using ZabbixDR.Engine.Runs.Waits;
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 
 /// <summary>Starts the survivor once with force-new-cluster. It keeps its data, without the other members.</summary>
-internal sealed record ForceNewCluster : NodeStep, ILiftsFence
+internal sealed record ForceNewCluster : NodeStep, ILiftsFence, IChangesEtcdMembers
 {
     private const string Flag = "force-new-cluster=true";
 
@@ -58,6 +58,8 @@ internal sealed record ForceNewCluster : NodeStep, ILiftsFence
             Settings = settings,
         };
     }
+
+    public bool DropsOthers() => true;
 
     public override IEnumerable<Prerequisite> Needs() => [new EtcdLoginNeeded(Node!), new UnitNeeded(Node!, Unit)];
 
