@@ -124,17 +124,22 @@ public sealed class OldServerRebuildTests(LabFixture fixture, ITestOutputHelper 
         await TypeAsync("Connect-DrDeployment zabbixdr.yaml");
     }
 
-    // Only root can open the folders that keep the replaced files, so the find of one external script fails while
-    // they exist. Readiness must name that item. The rebuild says to delete the folders.
-    private Task RequireUnsupportedItemNamedAsync() => Wait.UntilAsync(
-        "readiness to name the item",
-        TimeSpan.FromMinutes(2),
-        async _ =>
-        {
-            var finding = await TypeAsync("(Test-DrReadiness zabbix.items).Finding");
-            return finding.Contains("(1): services: queue-length.sh", StringComparison.Ordinal) ? null : finding;
-        },
-        default);
+    // The find of one external script fails at a folder that only root can open. Readiness must name that item.
+    private async Task RequireUnsupportedItemNamedAsync()
+    {
+        const string Closed = "/etc/zabbix/zabbix_agentd.conf.d/closed";
+        await ShellAsync($"mkdir -m 700 {Closed}");
+        await Wait.UntilAsync(
+            "readiness to name the item",
+            TimeSpan.FromMinutes(2),
+            async _ =>
+            {
+                var finding = await TypeAsync("(Test-DrReadiness zabbix.items).Finding");
+                return finding.Contains("(1): services: queue-length.sh", StringComparison.Ordinal) ? null : finding;
+            },
+            default);
+        await ShellAsync($"rmdir {Closed}");
+    }
 
     // The lab's volumes are bind mounts, so the list has their folders twice.
     private Task<string> DeleteWorkFoldersAsync() => ShellAsync($"{ListWorkFolders} | xargs -rd '\\n' rm -rf");

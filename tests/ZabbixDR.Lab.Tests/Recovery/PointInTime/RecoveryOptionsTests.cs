@@ -45,7 +45,7 @@ public sealed class RecoveryOptionsTests(LabFixture fixture) : HistoryGround(fix
 
             var run = Run(
                 $"Restore-PgPointInTime -TargetXid {transaction} -Exclusive:$false -Node {standby} -HoldAlerts "
-                    + "-LeaveZabbixStopped");
+                    + "-LeaveZabbixStopped -SkipHistory");
 
             var result = Assert.Single(run.Require().As<PgPointInTimeRestore>());
             await RedirectsAndTrapsContinueAsync(result);
