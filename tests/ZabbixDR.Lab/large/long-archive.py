@@ -25,7 +25,7 @@ for number in range(first, first + count):
     if number % 256 == 0:
         folder.mkdir(mode=0o750)
     if (number - first) % 50000 == 0:
-        source = shutil.copy(last, target)
+        source = shutil.copy2(last, target)
     else:
         os.link(source, target)
 print(name(first + count))
