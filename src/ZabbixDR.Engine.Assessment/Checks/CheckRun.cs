@@ -127,7 +127,11 @@ public static class CheckRun
             return [Verdict.Skipped(null, reason)];
         }
 
-        using var limit = Clock.Limit(context.Thresholds.TimeLimit, cancellation);
+        // Only its listing tells that an archive is long.
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var usual = Clock.Limit(context.Thresholds.TimeLimit, cancellation);
+        using var extension = usual.Token.Register(
+            () => limit.CancelAfter(context.Thresholds.TimeLimit * (context.Deployment.ListingFactor - 1)));
         try
         {
             var results = await check.RunAsync(context, limit.Token).ConfigureAwait(false);
@@ -145,7 +149,7 @@ public static class CheckRun
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            var time = Ages.Text(context.Thresholds.TimeLimit);
+            var time = Ages.Text(context.Thresholds.TimeLimit * context.Deployment.ListingFactor);
             const string Remedy = "Get-DrNode shows which nodes answer. -Timeout gives the check more time.";
             return [Verdict.Unknown(null, $"no answer within {time}", Remedy)];
         }

@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Schedules;
@@ -17,7 +18,7 @@ internal static class ReadMeasurements
     public static async Task<Measurements> RunAsync(DeploymentSession deployment, CancellationToken cancellation)
     {
         using var deadline = new Deadline(s_timeLimit, cancellation);
-        var repositories = RepositoriesAsync(deployment, deadline);
+        var repositories = RepositoriesAsync(deployment, deadline, cancellation);
         var restore = VerifiedRestoreAsync(deployment, deadline);
         var jobs = JobsAsync(deployment, deadline);
         await Task.WhenAll(repositories, restore, jobs).ConfigureAwait(false);
@@ -54,7 +55,7 @@ internal static class ReadMeasurements
         unknown?.Finding ?? string.Join("; ", failures?.Select(failure => failure.Finding) ?? []);
 
     private static async Task<IReadOnlyList<RepositoryMeasurement>> RepositoriesAsync(
-        DeploymentSession deployment, Deadline deadline)
+        DeploymentSession deployment, Deadline deadline, CancellationToken cancellation)
     {
         if (deployment.Topology.PgBackRest is not { } settings)
         {
@@ -62,13 +63,14 @@ internal static class ReadMeasurements
         }
 
         // Half of the time: then a repository that hangs does not hide the others.
-        var reading = deadline.AskAsync(
-            null, "Reading the backups", stop => ReadBackups.FromAnyNodeAsync(deployment, null, s_timeLimit / 2, stop));
-        var windows = await deadline.AskAsync(
+        var content = await deadline.AskAsync(
+            null, "Reading the backups", stop => ReadBackups.FromAnyNodeAsync(deployment, null, s_timeLimit / 2, stop))
+            .ConfigureAwait(false);
+        using var listing = new Deadline(s_timeLimit * WalScope.TimeFactor(content.Value?.Backups ?? []), cancellation);
+        var windows = await listing.AskAsync(
             null,
             "Reading the recovery windows",
             stop => ReadRecoveryWindows.RunAsync(deployment, null, s_timeLimit / 2, stop)).ConfigureAwait(false);
-        var content = await reading.ConfigureAwait(false);
         return [.. settings.Repositories.Select(repository => Of(repository.Number, content, windows))];
     }
 

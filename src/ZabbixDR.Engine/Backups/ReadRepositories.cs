@@ -75,6 +75,7 @@ internal static class ReadRepositories
             return new RepositoriesRead(null, [], content.Failures, null) { Cluster = cluster };
         }
 
+        deployment.ListingFactor = WalScope.TimeFactor(content.Backups);
         content = await MissingFiles.TryAddAsync(deployment, cluster.Primary?.Node, content, cancellation)
             .ConfigureAwait(false);
 

@@ -78,6 +78,9 @@ public sealed class DeploymentSession : IAsyncDisposable
     /// <summary>Where the commit of a transaction was last seen. A search in the WAL looks there first.</summary>
     public ConcurrentDictionary<uint, PgLsn> SeenCommits { get; } = new();
 
+    /// <summary>The <see cref="WalScope.TimeFactor"/> of the last listing that has begun.</summary>
+    internal int ListingFactor { get; set; } = 1;
+
     /// <summary>The pairs of archived files that were compared; null where the second continues the first.</summary>
     internal ConcurrentDictionary<string, WalBreak?> SeenLinks { get; } = new(StringComparer.Ordinal);
 

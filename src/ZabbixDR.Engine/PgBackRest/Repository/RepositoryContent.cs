@@ -10,7 +10,7 @@ namespace ZabbixDR.Engine.PgBackRest.Repository;
 /// <param name="Archives">The archived WAL, one entry for each database.</param>
 /// <param name="Manifests">
 /// The files <c>backup.manifest</c> and <c>backup.info</c> with their copies, by their path within
-/// <c>backup/STANZA</c>.
+/// <c>backup/STANZA</c>. A listing with a <see cref="WalScope"/> has none.
 /// </param>
 internal sealed record RepositoryContent(
     int Repository,

@@ -19,7 +19,7 @@ internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
     /// <summary>Reads one repository.</summary>
     /// <param name="repository">The repository's number.</param>
     /// <param name="backups">Its backup sets, as reported by info.</param>
-    /// <param name="timeLimit">The time limit of one listing, which grows with the number of files.</param>
+    /// <param name="timeLimit">The time limit of one listing of a short archive.</param>
     /// <param name="cancellation">Ends the wait.</param>
     /// <param name="part">The WAL to list, and the ids of the archives; null for all WAL.</param>
     /// <exception cref="DrException">
@@ -29,7 +29,12 @@ internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
         int repository, IReadOnlyList<PgBackRestBackup> backups, TimeSpan timeLimit, CancellationToken cancellation,
         (WalScope Scope, IEnumerable<string> Archives)? part = null)
     {
-        var listing = ListAsync(commands.ListManifests(repository, timeLimit), cancellation);
+        timeLimit *= WalScope.TimeFactor(backups);
+
+        // pgBackRest looks at each file of each set for this listing, which only the checks of a repository need.
+        var listing = part is null
+            ? ListAsync(commands.ListManifests(repository, timeLimit), cancellation)
+            : Task.FromResult(new List<RepositoryFile>());
         var archiving = ListArchivesAsync();
         await Task.WhenAll(listing, archiving).ConfigureAwait(false);
         var archived = await archiving.ConfigureAwait(false);

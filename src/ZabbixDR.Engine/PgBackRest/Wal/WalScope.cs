@@ -29,9 +29,11 @@ internal sealed record WalScope
     public bool IsToEnd { get; init; }
 
     /// <summary>Whether the sets lie so far apart that it pays to list only some folders.</summary>
-    public static bool IsLong(IEnumerable<PgBackRestBackup> sets) =>
-        sets.Where(HasWal).Select(set => PlaceOf(set.WalStart!).High).ToList() is [_, ..] numbers
-        && numbers.Max() - numbers.Min() > FewFolders;
+    public static bool IsLong(IEnumerable<PgBackRestBackup> sets) => FoldersBetween(sets) > FewFolders;
+
+    /// <summary>How many time limits a listing gets: one more for each 1,000 folders within the retention.</summary>
+    public static int TimeFactor(IEnumerable<PgBackRestBackup> sets) => sets.Where(set => !set.IsPastRetention)
+        .GroupBy(set => (set.Repository, set.DatabaseId)).Sum(one => (int)(FoldersBetween(one) / 1000)) + 1;
 
     /// <summary>Chooses among the folders of an archive.</summary>
     /// <param name="folders">Their names.</param>
@@ -54,6 +56,11 @@ internal sealed record WalScope
 
     private bool IsBefore(PgBackRestBackup set) =>
         Lsn is { } position ? PgLsn.Parse(set.LsnStop!) <= position : !(RecoverySpan.SurelyStopped(set) > Time);
+
+    private static long FoldersBetween(IEnumerable<PgBackRestBackup> sets) =>
+        sets.Where(HasWal).Select(set => PlaceOf(set.WalStart!).High).ToList() is [_, ..] numbers
+            ? numbers.Max() - numbers.Min()
+            : 0;
 
     private static bool HasWal(PgBackRestBackup set) =>
         set is { WalStart: not null, WalStop: not null, LsnStop: not null };
