@@ -14,8 +14,15 @@ internal sealed class StandInPrograms : IDisposable
     public string Add(string name, string script)
     {
         var file = System.IO.Path.Combine(Folder, name);
-        File.WriteAllText(file, script.StartsWith("#!", StringComparison.Ordinal) ? script : $"#!/bin/sh\n{script}\n");
-        File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        var text = script.StartsWith("#!", StringComparison.Ordinal) ? script : $"#!/bin/sh\n{script}\n";
+
+        // If this process wrote the file, a child that another test is starting could still hold it open. Linux runs no
+        // such file ("Text file busy").
+        var start = new ProcessStartInfo("install", ["-m", "700", "/dev/stdin", file]) { RedirectStandardInput = true };
+        using var install = Process.Start(start)!;
+        install.StandardInput.Write(text);
+        install.StandardInput.Close();
+        install.WaitForExit();
         return file;
     }
 
