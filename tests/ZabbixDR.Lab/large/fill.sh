@@ -5,7 +5,7 @@ set -euo pipefail
 cd "$1"
 PATH=$2:$PATH data=$3 divisor=$5
 options="-c config_file=$4/postgresql.conf -c archive_mode=off -c wal_level=minimal -c max_wal_senders=0 -c fsync=off"
-pg_ctl --silent --wait -D "$data" -l /dev/null -o "$options -c shared_buffers=2GB -c max_wal_size=8GB" start
+pg_ctl --silent --wait -D "$data" -l /dev/null -o "$options -c shared_buffers=512MB" start
 psql -Xq -v ON_ERROR_STOP=1 -d zabbix -v hosts=$((20000 / divisor)) -v events=$((2000000 / divisor)) \
     -v partitions=$((8000 / divisor)) -f configuration.sql -f past.sql -c 'VACUUM ANALYZE'
 pg_ctl --silent --wait --timeout 600 -D "$data" stop
