@@ -85,10 +85,13 @@ for name in wal_level wal_log_hints track_commit_timestamp; do
     value=$(control | sed -n "s/^$name setting: *//p" | grep -vx minimal | tail -n 1)
     if [ -n "$value" ]; then set -- -c "$name=$value" "$@"; fi
 done
+# A temporary copy reads all chunks of a table in one query. Any other server would demand its limit of its standbys.
+locks=$(largest max_locks_per_xact)
+case $* in *zabbixdr.is_temporary=on*) locks=$((locks + 100000 / ($(largest max_connections) + 1))) ;; esac
 exec "$bin/postgres" -D "$data" -c "config_file=$file" \
     -c "max_connections=$(largest max_connections)" \
     -c "max_worker_processes=$(largest max_worker_processes)" \
     -c "max_wal_senders=$(largest max_wal_senders)" \
     -c "max_prepared_transactions=$(largest max_prepared_xacts)" \
-    -c "max_locks_per_transaction=$(largest max_locks_per_xact)" \
+    -c "max_locks_per_transaction=$locks" \
     "$@"

@@ -60,7 +60,8 @@ internal sealed class LargeLab(TwoSiteLab lab, int divisor)
         Directory.CreateDirectory(lab.HostFile(Host, Scripts));
         foreach (var file in Directory.GetFiles(LabHome.Description("large")))
             File.Copy(file, lab.HostFile(Host, $"{Scripts}/{Path.GetFileName(file)}"));
-        File.AppendAllText(lab.HostFile(Host, "/etc/zabbix/zabbix_server.conf"), "CacheSize=2G\n");
+        var settings = lab.HostFile(Host, "/etc/zabbix/zabbix_server.conf");
+        File.AppendAllText(settings, "CacheSize=2G\nTrendCacheSize=256M\n");
 
         var (paths, unit) = (lab.HostPaths, $"postgresql@{lab.Plan.Generation.PostgresVersion}-main");
         string[][] commands =

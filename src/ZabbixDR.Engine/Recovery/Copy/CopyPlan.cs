@@ -56,7 +56,7 @@ internal sealed record CopyPlan(
         string[] prefetch = postgres.Version >= FirstWithPrefetch ? ["recovery_prefetch=off"] : [];
 
         // The copy sorts the values that it prints. Its unit protects the disk.
-        string[] common = ["fsync=off", "temp_file_limit=-1", .. prefetch];
+        string[] common = ["fsync=off", "temp_file_limit=-1", "zabbixdr.is_temporary=on", .. prefetch];
         if (!IsStandby)
         {
             var fetch = RestoreCommands.AsRestoreCommand(words);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
@@ -13,16 +14,32 @@ public static class KnownRuns
     /// </summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="cancellation">Cancels the operation.</param>
-    /// <param name="choose">Chooses among the ids of all runs. Default: all.</param>
     /// <returns>The runs, and the errors of nodes and journals that could not be read.</returns>
     public static async Task<(IReadOnlyList<DrRun> Runs, IReadOnlyList<DrException> Failures)> ListAsync(
-        DeploymentSession deployment, CancellationToken cancellation,
-        Func<IReadOnlyList<string>, IEnumerable<string>>? choose = null)
+        DeploymentSession deployment, CancellationToken cancellation)
     {
         var catalog = await RunCatalog.OpenAsync(deployment, cancellation).ConfigureAwait(false);
-        var ids = choose?.Invoke([.. catalog.Outlines.Select(run => run.Plan.Id)]).ToHashSet();
-        var chosen = catalog.Outlines.Where(run => ids?.Contains(run.Plan.Id) is not false);
-        return (await catalog.DescribeAsync(chosen, cancellation).ConfigureAwait(false), catalog.Failures);
+        return (await catalog.DescribeAsync(catalog.Outlines, cancellation).ConfigureAwait(false), catalog.Failures);
+    }
+
+    /// <summary>Yields some of these runs one by one. With their plans, hundreds would fill the memory.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="choose">Chooses among the ids of all runs.</param>
+    /// <param name="failures">Gets the errors of nodes and journals that could not be read, at the end.</param>
+    /// <param name="cancellation">Cancels the operation.</param>
+    public static async IAsyncEnumerable<DrRun> EachAsync(
+        DeploymentSession deployment, Func<IReadOnlyList<string>, IEnumerable<string>> choose,
+        List<DrException> failures, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var catalog = await RunCatalog.OpenAsync(deployment, cancellation).ConfigureAwait(false);
+        var ids = choose([.. catalog.Outlines.Select(run => run.Plan.Id)]);
+        var chosen = catalog.Outlines.IntersectBy(ids, run => run.Plan.Id);
+        await foreach (var run in catalog.DescribeEachAsync(chosen, cancellation).ConfigureAwait(false))
+        {
+            yield return run;
+        }
+
+        failures.AddRange(catalog.Failures);
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
@@ -80,18 +81,31 @@ internal sealed class RunCatalog
         }
     }
 
-    /// <summary>Describes some runs for the user, the newest first. Only a few journals are held at a time.</summary>
+    /// <summary>Describes some runs for the user, the newest first.</summary>
     public async Task<IReadOnlyList<DrRun>> DescribeAsync(IEnumerable<RunHistory> runs, CancellationToken cancellation)
     {
-        const int AtOnce = 10;
         var described = new List<DrRun>();
-        foreach (var some in runs.Chunk(AtOnce))
+        await foreach (var run in DescribeEachAsync(runs, cancellation).ConfigureAwait(false))
         {
-            var read = await ReadAsync(some, cancellation).ConfigureAwait(false);
-            described.AddRange(read.IntersectBy(some.Select(Id), Id).Select(run => run.Describe()));
+            described.Add(run);
         }
 
         return [.. described.OrderByDescending(run => run.StartedAt)];
+    }
+
+    /// <summary>Describes runs in the order of <see cref="Outlines"/>, and holds only a few at a time.</summary>
+    public async IAsyncEnumerable<DrRun> DescribeEachAsync(
+        IEnumerable<RunHistory> runs, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        const int AtOnce = 10;
+        foreach (var some in runs.Chunk(AtOnce))
+        {
+            var read = await ReadAsync(some, cancellation).ConfigureAwait(false);
+            foreach (var run in read.IntersectBy(some.Select(Id), Id))
+            {
+                yield return run.Describe();
+            }
+        }
 
         static string Id(RunHistory run) => run.Plan.Id;
     }

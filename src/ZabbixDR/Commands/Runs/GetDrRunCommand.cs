@@ -1,5 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
+using ZabbixDR.Engine;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
@@ -42,14 +43,16 @@ public sealed class GetDrRunCommand : NamedCmdlet
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        var (runs, failures) = await KnownRuns.ListAsync(
-            Deployment, cancellation, ids => Names.Choose(ids, id => [id], _ => { }));
-        foreach (var failure in failures)
+        var (unknown, failures) = (new List<string>(), new List<DrException>());
+        await foreach (var run in KnownRuns.EachAsync(
+            Deployment, ids => Names.Choose(ids, id => [id], unknown.Add), failures, cancellation))
+        {
+            WriteObject(run);
+        }
+
+        foreach (var failure in failures.Concat(unknown.Select(KnownRuns.RunNotFound)))
         {
             WriteFailure(failure);
         }
-
-        var named = Names.Choose(runs, run => [run.Id], id => WriteFailure(KnownRuns.RunNotFound(id)));
-        WriteObject(named, enumerateCollection: true);
     }
 }

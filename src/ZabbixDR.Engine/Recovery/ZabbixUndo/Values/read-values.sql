@@ -37,13 +37,17 @@ WHERE :is_drop AND NOT :'files'::oid[] <@ ARRAY(SELECT relfilenode FROM pg_class
 
 -- A query for xmax fails at a compressed chunk, unless it names the chunk with ONLY. In this order of the rows, a slice
 -- has few items and few chunks, and one chunk after the other becomes complete.
+-- The planner copies and examines a list of items for each partition or chunk, so a long one is joined instead.
 SET work_mem = '64MB';
 SELECT format('COPY (SELECT * FROM (%s) found ORDER BY clock / 86400, itemid, clock) TO STDOUT', query)
 FROM pg_class, LATERAL (
     SELECT string_agg(quote_ident(attname), ', ' ORDER BY attnum)
     FROM pg_attribute WHERE attrelid = :root AND attnum > 0 AND NOT attisdropped) listed (columns), LATERAL (
     SELECT concat_ws(' UNION ALL ',
-        CASE WHEN :'whole'::jsonb ? oid::text THEN format('SELECT %s FROM %s WHERE itemid = ANY (%L::bigint[])',
+        CASE WHEN :'whole'::jsonb ? oid::text THEN format(
+            CASE WHEN cardinality((:'whole'::jsonb->>oid::text)::bigint[]) > 200
+                THEN 'SELECT %s FROM %s WHERE itemid IN (SELECT unnest(%L::bigint[]))'
+                ELSE 'SELECT %s FROM %s WHERE itemid = ANY (%L::bigint[])' END,
             columns, oid::regclass, :'whole'::jsonb->>oid::text) END,
         CASE WHEN relkind = 'r' AND (:'is_deletion' AND :'files' = '{}' OR relfilenode = ANY (:'files'::oid[]))
             THEN format(
