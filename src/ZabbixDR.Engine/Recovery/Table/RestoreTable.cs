@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
