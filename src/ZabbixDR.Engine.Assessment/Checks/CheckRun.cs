@@ -128,7 +128,7 @@ public static class CheckRun
         }
 
         // Only its listing tells that an archive is long.
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var limit = Clock.Limit(Timeout.InfiniteTimeSpan, cancellation);
         using var usual = Clock.Limit(context.Thresholds.TimeLimit, cancellation);
         using var extension = usual.Token.Register(
             () => limit.CancelAfter(context.Thresholds.TimeLimit * (context.Deployment.ListingFactor - 1)));

@@ -82,8 +82,7 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
         // Copies have a connection of their own. After a reboot of the node, only the next copy finds it closed. That
         // copy is repeated, unless the destination may have a part of it.
         var hasBegun = false;
-        var use = command.Use == ChannelUse.Query ? ChannelUse.Command : ChannelUse.Bulk;
-        return ExecuteAsync(command, use, CopyAsync, () => !hasBegun, cancellation);
+        return ExecuteAsync(command, ChannelUse.Bulk, CopyAsync, () => !hasBegun, cancellation);
 
         Task CopyAsync(INodeProcess process, CancellationToken stop)
         {

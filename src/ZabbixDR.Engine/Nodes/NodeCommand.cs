@@ -44,7 +44,7 @@ public abstract record NodeCommand
     /// </summary>
     public IReadOnlyDictionary<string, Secret> Environment { get; init; } = new Dictionary<string, Secret>();
 
-    /// <summary>What the channel is used for. A stream gets a connection of its own, except a query's.</summary>
+    /// <summary>What the channel is used for. A stream gets a connection of its own.</summary>
     internal ChannelUse Use { get; init; }
 
     /// <summary>Exit codes that are valid answers. Default: only 0.</summary>

@@ -291,7 +291,8 @@ public sealed class PgBackRestClient
         var backups = content.Backups.Where(backup => backup.Repository == repository).ToList();
         var databases = content.Databases.Where(one => one.Repository == repository).ToList();
         var ids = databases.Select(one => one.Archive);
-        var read = await new RepositoryReader(On(node), node)
+        var isLong = databases.Exists(one => WalScope.IsLong(one.FirstSegment, one.LastSegment));
+        var read = await new RepositoryReader(On(node), node) { HasLongArchive = isLong }
             .ReadAsync(repository, backups, timeLimit, cancellation, scope is null ? null : (scope, ids))
             .ConfigureAwait(false);
         return read with { Databases = databases };

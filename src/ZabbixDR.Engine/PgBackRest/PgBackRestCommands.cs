@@ -1,7 +1,6 @@
 using System.Globalization;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Processes;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Wal;
 
@@ -267,10 +266,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
         Query(
             Question("archive", Stanza, repository),
             [.. Files(repository), "--recurse", "--output=json", .. Quiet, "repo-ls", $"archive/{Stanza}"],
-            timeLimit) with
-        {
-            Use = ChannelUse.Query,
-        };
+            timeLimit);
 
     /// <summary>Lists the manifests and info files of the stanza's sets in a repository.</summary>
     public ObservingCommand ListManifests(int repository, TimeSpan timeLimit)

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 
@@ -16,24 +17,7 @@ internal sealed class OwnerQuery(INode primary, PostgresSettings server, ZabbixS
     private const string Search = "the search in Zabbix's tables";
     private const string Rows = "BEGIN RETURN QUERY EXECUTE $1; END";
 
-    // Only a rollback frees the locks of a statement.
-    private const string Values =
-        """
-        DECLARE statement text; value text;
-        BEGIN
-            FOR statement IN EXECUTE $1 LOOP
-                BEGIN
-                    EXECUTE statement INTO value;
-                    RAISE SQLSTATE 'ZD000';
-                EXCEPTION WHEN SQLSTATE 'ZD000' THEN NULL;
-                END;
-                CONTINUE WHEN value IS NULL;
-                RETURN NEXT value;
-                EXIT WHEN @is_first_enough;
-            END LOOP;
-        END
-        """;
-
+    private static readonly string s_each = EmbeddedText.Read("run-each.sql");
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
 
     /// <summary>Runs a query for JSON objects. In its text, <c>@schema</c> stands for Zabbix's schema.</summary>
@@ -62,7 +46,7 @@ internal sealed class OwnerQuery(INode primary, PostgresSettings server, ZabbixS
         string statements, bool isFirstEnough, CancellationToken cancellation)
     {
         var lines = new List<string>();
-        var body = Values.Replace("@is_first_enough", $"{isFirstEnough}", StringComparison.Ordinal);
+        var body = s_each.Replace("@is_first_enough", $"{isFirstEnough}", StringComparison.Ordinal);
         await CallAsync(Search, AsOwnerOfHosts(statements), body, lines.Add, cancellation).ConfigureAwait(false);
         return lines;
     }

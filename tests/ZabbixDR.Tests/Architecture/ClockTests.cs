@@ -7,12 +7,12 @@ public sealed class ClockTests
     [Fact]
     public void The_engine_reads_the_time_and_waits_only_through_its_clock()
     {
-        // Four move the end of a limit that the clock has made. SshTransport pauses on a blocked thread, where a timer
+        // Five move the end of a limit that the clock has made. SshTransport pauses on a blocked thread, where a timer
         // would need a second one.
         string[] allowed =
         [
-            "Clock get_System", "FirstAnswer CancelAfter", "RemoteShell Change", "SeparateReads CancelAfter",
-            "SshTransport WaitOne", "WaitWatch CancelAfter",
+            "CheckRun CancelAfter", "Clock get_System", "FirstAnswer CancelAfter", "RemoteShell Change",
+            "SeparateReads CancelAfter", "SshTransport WaitOne", "WaitWatch CancelAfter",
         ];
 
         var direct = Staged.Engine.Calls.Where(call => UsesSystemTime(call.Method))

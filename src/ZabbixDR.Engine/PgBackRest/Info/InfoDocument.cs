@@ -80,6 +80,9 @@ internal sealed record InfoDocument
         [JsonRequired]
         public DatabaseReference Database { get; set; }
 
+        /// <summary>The first segment; null if there is none.</summary>
+        public string? Min { get; set; }
+
         /// <summary>The last segment; null if there is none.</summary>
         public string? Max { get; set; }
     }

@@ -64,6 +64,7 @@ internal static class InfoReader
                database.RepositoryKey, database.Id, database.SystemIdentifier, archives.Max(one => one.Max))
            {
                Archive = $"{database.Version}-{database.Id}",
+               FirstSegment = archives.Min(one => one.Min),
            },
     ];
 

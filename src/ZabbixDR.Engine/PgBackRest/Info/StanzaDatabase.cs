@@ -9,4 +9,7 @@ internal sealed record StanzaDatabase(int Repository, int Id, string SystemIdent
 {
     /// <summary>The name of the folder with its WAL, such as <c>17-1</c>.</summary>
     public string Archive { get; init; } = "";
+
+    /// <summary>Its first archived WAL segment; null if it has none.</summary>
+    public string? FirstSegment { get; init; }
 }

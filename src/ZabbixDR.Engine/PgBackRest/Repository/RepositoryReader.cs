@@ -16,6 +16,9 @@ internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
 
     public SegmentSizes Sizes { get; } = new(commands, node);
 
+    /// <summary>Whether an archive is known to be long, although its sets may be close to each other.</summary>
+    public bool HasLongArchive { get; init; }
+
     /// <summary>Reads one repository.</summary>
     /// <param name="repository">The repository's number.</param>
     /// <param name="backups">Its backup sets, as reported by info.</param>
@@ -53,11 +56,22 @@ internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
             Ends = archived.ToDictionary(files => files.Id, files => files.Ends),
         };
 
-        async Task<List<ArchiveFiles>> ListArchivesAsync() =>
-            (part is var (scope, ids) && WalScope.IsLong(backups)
-                ? await ListPartAsync(repository, ids, scope, backups, cancellation).ConfigureAwait(false)
-                : null)
-            ?? await ListAllAsync(commands.ListArchive(repository, timeLimit), cancellation).ConfigureAwait(false);
+        async Task<List<ArchiveFiles>> ListArchivesAsync()
+        {
+            var all = commands.ListArchive(repository, timeLimit);
+            if (HasLongArchive || WalScope.IsLong(backups))
+            {
+                var some = part is var (scope, ids)
+                    ? await ListPartAsync(repository, ids, scope, backups, cancellation).ConfigureAwait(false)
+                    : null;
+                return some ?? await StreamAsync(all, cancellation).ConfigureAwait(false);
+            }
+
+            // A stream would need a connection of its own.
+            var archives = new List<ArchiveFiles>();
+            (await ListAsync(all, cancellation).ConfigureAwait(false)).ForEach(ArchiveFiles.Into(archives));
+            return archives;
+        }
     }
 
     /// <summary>Lists an archive's history files, and the last folder of each timeline below one.</summary>
@@ -110,7 +124,7 @@ internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
         ];
     }
 
-    private Task<List<ArchiveFiles>> ListAllAsync(ObservingCommand command, CancellationToken cancellation)
+    private Task<List<ArchiveFiles>> StreamAsync(ObservingCommand command, CancellationToken cancellation)
     {
         return SharedReads.ReadAsync((typeof(ArchiveFiles), node, $"{command}"), ReadAsync, cancellation);
 

@@ -31,6 +31,10 @@ internal sealed record WalScope
     /// <summary>Whether the sets lie so far apart that it pays to list only some folders.</summary>
     public static bool IsLong(IEnumerable<PgBackRestBackup> sets) => FoldersBetween(sets) > FewFolders;
 
+    /// <summary>The same for the first and the last segment of a database, which may be far from any set.</summary>
+    public static bool IsLong(string? first, string? last) =>
+        first is not null && last is not null && PlaceOf(last).High - PlaceOf(first).High > FewFolders;
+
     /// <summary>How many time limits a listing gets: one more for each 1,000 folders within the retention.</summary>
     public static int TimeFactor(IEnumerable<PgBackRestBackup> sets) => sets.Where(set => !set.IsPastRetention)
         .GroupBy(set => (set.Repository, set.DatabaseId)).Sum(one => (int)(FoldersBetween(one) / 1000)) + 1;

@@ -64,9 +64,7 @@ internal sealed class SimulatedNode(DrTopologyNode definition, SimulatedDeployme
     public Task<CommandResult> RunAsync(
         ObservingCommand command, Action<string> onLine, CancellationToken cancellation)
     {
-        var result = command.Program == "cat"
-            ? Run(command)
-            : throw new UnknownToSimulationException($"{command}, line by line");
+        var result = Run(command);
         result.Lines.ToList().ForEach(onLine);
         return Task.FromResult(result with { Output = "" });
     }
