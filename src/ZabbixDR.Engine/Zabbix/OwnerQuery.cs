@@ -15,7 +15,6 @@ namespace ZabbixDR.Engine.Zabbix;
 internal sealed class OwnerQuery(INode primary, PostgresSettings server, ZabbixSchema schema)
 {
     private const string Search = "the search in Zabbix's tables";
-    private const string Rows = "BEGIN RETURN QUERY EXECUTE $1; END";
 
     private static readonly string s_each = EmbeddedText.Read("run-each.sql");
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
@@ -64,7 +63,7 @@ internal sealed class OwnerQuery(INode primary, PostgresSettings server, ZabbixS
 
     /// <summary>The same, and passes on each line as it arrives.</summary>
     public Task RunAsync(string title, string preparation, Action<string> onLine, CancellationToken cancellation) =>
-        CallAsync(title, preparation, Rows, onLine, cancellation);
+        CallAsync(title, preparation, "BEGIN RETURN QUERY EXECUTE $1; END", onLine, cancellation);
 
     private static string AsOwnerOfHosts(string query) =>
         $"""
