@@ -142,6 +142,6 @@ internal sealed partial class InlineScripts
     private static partial Regex HasShellSyntax();
 
     // SQL, PowerShell, and what cannot begin a command: a word or an option of another text.
-    [GeneratedRegex(@"^SELECT |\$(true|false|null)\b|^\$|^ --|\{\$ZABBIXDR\.")]
+    [GeneratedRegex(@"^(SELECT|BEGIN) |\$(true|false|null)\b|^\$|^ --|\{\$ZABBIXDR\.")]
     private static partial Regex IsOther();
 }

@@ -215,6 +215,8 @@ internal sealed class ChannelOutput : Stream
     {
         if (_ended && !_isHandingOn)
         {
+            // The timer of a spare channel keeps this object for a while, and the destination may hold a whole file.
+            _destination = _destination is null ? null : Null;
             _copied.TrySetResult();
         }
     }
