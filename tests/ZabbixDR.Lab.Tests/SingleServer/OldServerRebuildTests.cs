@@ -21,11 +21,12 @@ public sealed class OldServerRebuildTests(LabFixture fixture, ITestOutputHelper 
 
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(20);
 
-    // The server has no checksums, and the module cannot know that the lab's storage outlives the host.
+    // The server has no checksums and sends its results nowhere. The module cannot know that the lab's storage outlives
+    // the host.
     private static readonly string[] s_warnings =
     [
         "Warn backup.checksums", "Warn configuration.key-location", "Warn configuration.location",
-        "Warn repository.location",
+        "Warn monitoring.receiver", "Warn repository.location",
     ];
 
     private readonly OldServerServices _services = new(fixture.Lab);
