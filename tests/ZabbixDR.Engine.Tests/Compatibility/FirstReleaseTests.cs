@@ -49,7 +49,7 @@ public sealed class FirstReleaseTests
     public async Task A_run_is_listed_and_its_undo_is_refused_with_the_way_by_hand(string file, DrRunStatus status)
     {
         var world = WorldWith(file);
-        var run = Assert.Single((await KnownRuns.ListAsync(world.Session, CancellationToken.None)).Runs);
+        var run = Assert.Single(await SimulatedRuns.ListAsync(world));
 
         var refusal = await Assert.ThrowsAsync<DrException>(
             () => UndoPlan.MakeAsync(world.Session, new(run.Id), CancellationToken.None));

@@ -10,36 +10,37 @@ namespace ZabbixDR.Engine.Runs.Journals;
 public static class KnownRuns
 {
     /// <summary>
-    /// Lists the deployment's runs, newest first, from the journals on this machine and on all nodes that answer.
+    /// Lists the deployment's runs one by one, newest first, from the journals on this machine and on all nodes that
+    /// answer. An error comes as soon as it is known, because a reader may stop after the first run.
     /// </summary>
     /// <param name="deployment">The deployment.</param>
+    /// <param name="choose">Chooses among the ids of all runs, and reports each id that it does not find.</param>
     /// <param name="cancellation">Cancels the operation.</param>
-    /// <returns>The runs, and the errors of nodes and journals that could not be read.</returns>
-    public static async Task<(IReadOnlyList<DrRun> Runs, IReadOnlyList<DrException> Failures)> ListAsync(
-        DeploymentSession deployment, CancellationToken cancellation)
+    /// <returns>Each item is either a run, or the error of a node, a journal or an id.</returns>
+    public static async IAsyncEnumerable<(DrRun? Run, DrException? Failure)> ListAsync(
+        DeploymentSession deployment, Func<IReadOnlyList<string>, Action<string>, IEnumerable<string>> choose,
+        [EnumeratorCancellation] CancellationToken cancellation)
     {
         var catalog = await RunCatalog.OpenAsync(deployment, cancellation).ConfigureAwait(false);
-        return (await catalog.DescribeAsync(catalog.Outlines, cancellation).ConfigureAwait(false), catalog.Failures);
-    }
-
-    /// <summary>Yields some of these runs one by one. With their plans, hundreds would fill the memory.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="choose">Chooses among the ids of all runs.</param>
-    /// <param name="failures">Gets the errors of nodes and journals that could not be read, at the end.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
-    public static async IAsyncEnumerable<DrRun> EachAsync(
-        DeploymentSession deployment, Func<IReadOnlyList<string>, IEnumerable<string>> choose,
-        List<DrException> failures, [EnumeratorCancellation] CancellationToken cancellation)
-    {
-        var catalog = await RunCatalog.OpenAsync(deployment, cancellation).ConfigureAwait(false);
-        var ids = choose([.. catalog.Outlines.Select(run => run.Plan.Id)]);
-        var chosen = catalog.Outlines.IntersectBy(ids, run => run.Plan.Id);
-        await foreach (var run in catalog.DescribeEachAsync(chosen, cancellation).ConfigureAwait(false))
+        var (unknown, told) = (new List<DrException>(), new HashSet<DrException>());
+        var ids = choose([.. catalog.Outlines.Select(run => run.Plan.Id)], id => unknown.Add(RunNotFound(id)));
+        var runs = catalog.DescribeEachAsync(catalog.Outlines.IntersectBy(ids, run => run.Plan.Id), cancellation);
+        await foreach (var run in runs.ConfigureAwait(false))
         {
-            yield return run;
+            foreach (var failure in Untold())
+            {
+                yield return (null, failure);
+            }
+
+            yield return (run, null);
         }
 
-        failures.AddRange(catalog.Failures);
+        foreach (var failure in Untold())
+        {
+            yield return (null, failure);
+        }
+
+        IEnumerable<DrException> Untold() => catalog.Failures.Concat(unknown).Where(told.Add);
     }
 
     /// <summary>

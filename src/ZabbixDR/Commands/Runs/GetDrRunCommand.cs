@@ -1,6 +1,5 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
@@ -43,16 +42,17 @@ public sealed class GetDrRunCommand : NamedCmdlet
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        var (unknown, failures) = (new List<string>(), new List<DrException>());
-        await foreach (var run in KnownRuns.EachAsync(
-            Deployment, ids => Names.Choose(ids, id => [id], unknown.Add), failures, cancellation))
+        await foreach (var (run, failure) in KnownRuns.ListAsync(
+            Deployment, (ids, tellUnknown) => Names.Choose(ids, id => [id], tellUnknown), cancellation))
         {
-            WriteObject(run);
-        }
-
-        foreach (var failure in failures.Concat(unknown.Select(KnownRuns.RunNotFound)))
-        {
-            WriteFailure(failure);
+            if (failure is null)
+            {
+                WriteObject(run);
+            }
+            else
+            {
+                WriteFailure(failure);
+            }
         }
     }
 }

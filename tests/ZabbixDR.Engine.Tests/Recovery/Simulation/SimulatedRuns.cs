@@ -79,8 +79,7 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
         }
         catch (OperationCanceledException)
         {
-            var (runs, _) = await KnownRuns.ListAsync(world.Session, CancellationToken.None);
-            var at = runs.First(run => run.Id == plan.Id).At;
+            var at = (await ListAsync(world)).First(run => run.Id == plan.Id).At;
             throw new TimeoutException($"run {plan.Id} still waits at {at}\n{world.Describe()}");
         }
         catch (DrException refused) when (expected.Contains(refused.Id))
@@ -90,8 +89,7 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
         catch (DrException ended) when (ended.Id == "RunHasSucceeded")
         {
             world.Life.Begin(int.MaxValue);
-            return (await KnownRuns.ListAsync(world.Session, CancellationToken.None)).Runs.First(
-                run => run.Id == plan.Id);
+            return (await ListAsync(world)).First(run => run.Id == plan.Id);
         }
     }
 
@@ -199,8 +197,7 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
 
             // The command that gave the lock back at the end of a run may have been under way too.
             if (held
-                && (await KnownRuns.ListAsync(world.Session, CancellationToken.None)).Runs.First(
-                    run => run.Id == plan.Id).Status != DrRunStatus.Succeeded)
+                && (await ListAsync(world)).First(run => run.Id == plan.Id).Status != DrRunStatus.Succeeded)
             {
                 world.Violate("another run began while the lock was held");
             }
@@ -210,4 +207,11 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
             // A lock that was free may have been taken by a command of the dead process that arrived only now.
         }
     }
+
+    /// <summary>The runs that Get-DrRun lists.</summary>
+    public static async Task<List<DrRun>> ListAsync(SimulatedDeployment deployment) =>
+    [
+        .. (await KnownRuns.ListAsync(deployment.Session, (ids, _) => ids, default).ToListAsync())
+            .Select(one => one.Run).OfType<DrRun>(),
+    ];
 }

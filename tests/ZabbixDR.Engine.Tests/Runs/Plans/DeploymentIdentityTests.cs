@@ -41,7 +41,7 @@ public sealed class DeploymentIdentityTests
             RunJournals.AppendHere(world.Here, line);
         }
 
-        var (runs, _) = await KnownRuns.ListAsync(world.Session, CancellationToken.None);
+        var runs = await SimulatedRuns.ListAsync(world);
 
         Assert.Equal(["own"], runs.Select(run => run.Id));
     }
