@@ -85,7 +85,8 @@ for name in wal_level wal_log_hints track_commit_timestamp; do
     value=$(control | sed -n "s/^$name setting: *//p" | grep -vx minimal | tail -n 1)
     if [ -n "$value" ]; then set -- -c "$name=$value" "$@"; fi
 done
-# A temporary copy reads all chunks of a table in one query. Any other server would demand its limit of its standbys.
+# A temporary copy reads all chunks of a table in one query, so it gets more locks. Recovered data must keep its limit:
+# PostgreSQL writes that into the WAL, and a standby with a lower one stops there.
 locks=$(largest max_locks_per_xact)
 case $* in *zabbixdr.is_temporary=on*) locks=$((locks + 100000 / ($(largest max_connections) + 1))) ;; esac
 exec "$bin/postgres" -D "$data" -c "config_file=$file" \
