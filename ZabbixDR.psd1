@@ -7,7 +7,7 @@
     CompanyName            = 'ZabbixDR'
     Copyright              = '(c) The ZabbixDR developers'
     Description            = 'Backs up Zabbix on one PostgreSQL server or on a Patroni cluster (pgBackRest, etcd, configuration files), says whether it could be recovered, and recovers it.'
-    PowerShellVersion      = '7.4'
+    PowerShellVersion      = '7.6'
     CompatiblePSEditions   = @('Core')
     FormatsToProcess       = @('ZabbixDR.Format.ps1xml')
     TypesToProcess         = @('ZabbixDR.Types.ps1xml')

@@ -32,6 +32,24 @@ Describe 'The manifest' {
     }
 }
 
+Describe 'This PowerShell' {
+    It 'is the oldest that the manifest allows' {
+        if (-not $env:ZABBIXDR_PWSH_VERSION) { Set-ItResult -Skipped -Because 'only .ci/run demands a version' }
+        "$($PSVersionTable.PSVersion)" | Should -BeLike "$((Get-Module ZabbixDR).PowerShellVersion).*"
+    }
+
+    It 'loads each type of each library, and each assembly that they refer to' {
+        $context = [Runtime.Loader.AssemblyLoadContext]::All | Where-Object Name -eq ZabbixDR
+        $files = Get-ChildItem (Join-Path (Split-Path $manifest) deps) -Filter *.dll
+        $files.Name | Should -Contain Npgsql.dll
+        foreach ($file in $files) {
+            $library = $context.LoadFromAssemblyPath($file.FullName)
+            $library.GetTypes() | Should -Not -BeNullOrEmpty
+            $library.GetReferencedAssemblies() | ForEach-Object { $null = $context.LoadFromAssemblyName($_) }
+        }
+    }
+}
+
 Describe '<_>' -ForEach $commands {
     BeforeAll {
         $name = $_

@@ -48,7 +48,7 @@ internal static class PemFiles
     {
         // TLS on Windows cannot use a key that was never in a key store.
         var usable = OperatingSystem.IsWindows()
-            ? new X509Certificate2(certificate.Export(X509ContentType.Pkcs12))
+            ? X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null)
             : certificate;
         return SslStreamCertificateContext.Create(usable, chain, offline: true);
     }
