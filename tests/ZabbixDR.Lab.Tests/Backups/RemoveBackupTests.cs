@@ -16,6 +16,9 @@ public sealed class RemoveBackupTests(LabFixture fixture)
             leader,
             "s/^repo1-retention-full=.*/repo1-retention-full=9/; s/^repo1-retention-diff=.*/repo1-retention-diff=9/");
         var full = Take("Full");
+
+        // Other tests leave the backups of their recoveries, for which the command raises the retention.
+        await _pgBackRest.RunAsync(leader, "--stanza=zabbix-cluster", "--repo1-retention-full=1", "expire");
         var (diff, incr) = (Take("Diff"), Take("Incr"));
         var last = Take("Full");
         var before = await _pgBackRest.LabelsAsync(leader);
