@@ -53,9 +53,10 @@ internal sealed record WalScope
             .SelectMany(timeline => timeline.Take(1).Concat(timeline.TakeLast(2)));
         return [.. edges.Union(Between(first, next)).Union(Between(sound.LastOrDefault(), null))];
 
+        // The first commit after a set may be in the next folder.
         IEnumerable<string> Between(PgBackRestBackup? from, PgBackRestBackup? to) => folders.Where(folder =>
             from is not null && PlaceOf(folder).CompareTo(PlaceOf(from.WalStart!)) >= 0
-            && (to is null || PlaceOf(folder).High <= PlaceOf(to.WalStop!).High));
+            && (to is null || PlaceOf(folder).High <= PlaceOf(to.WalStop!).High + 1));
     }
 
     private bool IsBefore(PgBackRestBackup set) =>

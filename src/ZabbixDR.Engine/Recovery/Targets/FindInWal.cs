@@ -21,6 +21,8 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
         _ => WalQuestion.CommitOf(uint.Parse(search.Target.Value!, CultureInfo.InvariantCulture)),
     };
 
+    private bool _needsListing;
+
     /// <summary>
     /// Searches from the newest WAL backwards, because the change to undo is usually recent. If the time of the
     /// transaction is known, it searches from there forwards first. The node reads each segment completely, which takes
@@ -35,7 +37,11 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
         RecoveryPath? found = null;
         foreach (var window in path.Followed)
         {
-            found ??= await FindAsync(window, default, cancellation).ConfigureAwait(false);
+            found ??= await FindAsync(window, null, cancellation).ConfigureAwait(false);
+            if (_needsListing)
+            {
+                return RecoveryVerdict.Unlisted;
+            }
         }
 
         var (other, failure) = search.Timeline is null
@@ -63,14 +69,17 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
         return found is null ? null : RecoveryVerdict.Reached(found);
     }
 
-    /// <summary>The numbers of segments, in the order of the search. A segment is archived after its commits.</summary>
+    /// <summary>
+    /// The numbers of segments, in the order of the search. A segment is archived after its commits. One that was not
+    /// listed has no time.
+    /// </summary>
     internal static IEnumerable<long> InOrder(
         long first, long last, DateTimeOffset? near, Func<long, DateTimeOffset?> archivedAt)
     {
         var start = last + 1;
-        while (near is not null && start > first && archivedAt(start - 1) >= near)
+        for (var number = last; near is not null && number >= first && !(archivedAt(number) < near); number--)
         {
-            start--;
+            start = archivedAt(number) is null ? start : number;
         }
 
         for (var number = start; number <= last; number++)
@@ -107,8 +116,10 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
         && span.Window.Sets.Contains(window.Sets[0])
         && span.Window.LastSegment == window.LastSegment);
 
-    private async Task<RecoveryPath?> FindAsync(PgRecoveryWindow window, PgLsn from, CancellationToken cancellation)
+    // The fork is that of a timeline which the database has left; null for the timeline of the recovery.
+    private async Task<RecoveryPath?> FindAsync(PgRecoveryWindow window, PgLsn? fork, CancellationToken cancellation)
     {
+        var from = fork ?? default;
         var (_, archive, span) = SpanOf(window);
         var sets = span.Backups.Where(set => window.Sets.Contains(set.Label)).ToList();
         var first = Math.Max(archive.NeededBy(sets[0])!.Value.Last.Number, from.Position / archive.SegmentSize);
@@ -118,6 +129,13 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
         var known = search.Commit?.Position / archive.SegmentSize;
         foreach (var number in numbers.Where(number => known is null || number == known))
         {
+            // A path needs the listing of its WAL, and the search would then be repeated.
+            if (fork is null && archive.IsUnlisted(span.Way.At(number, archive.SegmentSize)))
+            {
+                _needsListing = true;
+                return null;
+            }
+
             var answer = await ReadAsync(number).ConfigureAwait(false);
             if (PositionIn(answer) is not { } lsn || lsn < from)
             {

@@ -135,7 +135,7 @@ public static class RecoveryJudge
             : path.Choose();
         if (verdict.Path is { } found && !windows.HasListed(found, search.Target))
         {
-            return RecoveryVerdict.Ambiguous("not all of its WAL was listed", "Run the command again.");
+            return RecoveryVerdict.Unlisted;
         }
 
         var commits = Commits(deployment, windows, cancellation);

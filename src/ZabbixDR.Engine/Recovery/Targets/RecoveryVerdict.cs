@@ -15,6 +15,9 @@ internal sealed record RecoveryVerdict(RecoveryPath? Path, string Reason, string
     /// <summary>The path that the user may choose instead; null if there is none.</summary>
     public OtherPath? Instead { get; init; }
 
+    /// <summary>The verdict on a part of the archive that does not suffice. The whole listing then decides.</summary>
+    public static RecoveryVerdict Unlisted => Ambiguous("not all of its WAL was listed", "Run the command again.");
+
     public static RecoveryVerdict Reached(RecoveryPath path) => new(path, path.Why, "");
 
     public static RecoveryVerdict Refused(string reason, string? remedy = null) =>

@@ -59,7 +59,7 @@ public sealed class LongArchiveTests : IDisposable
     {
         await ReadAsync(new WalScope { Time = ArchivedCluster.At(260_500) });
 
-        int[] expected = [0, .. Enumerable.Range(260_000 / 256, 5), .. Enumerable.Range(519_000 / 256, 5)];
+        int[] expected = [0, .. Enumerable.Range(260_000 / 256, 6), .. Enumerable.Range(519_000 / 256, 5)];
         Assert.Equal(
             expected.Select(high => $"00000001{high:X8}"),
             File.ReadLines($"{_programs.Folder}/listed").Where(name => name.Length == 16).Order());
@@ -72,13 +72,36 @@ public sealed class LongArchiveTests : IDisposable
     [InlineData("next", 300_000, false)]
     public async Task A_path_counts_only_if_all_its_WAL_was_listed(string set, int minute, bool isListed)
     {
-        var content = await ReadAsync(new WalScope { Time = ArchivedCluster.At(260_500) });
-        var windows = await new FindRecoveryWindows(new(null, [content], [], null), _ => new(null, null, null), null)
-            .RunAsync((_, _, _) => Task.FromResult(new WindowEdge(ArchivedCluster.At(Segments), null, null)));
+        var windows = await WindowsAsync(new WalScope { Time = ArchivedCluster.At(260_500) });
 
         var path = new RecoveryPath(_sets.Single(one => one.Label == set), 1, "", NeedsMoreWal: false);
         var target = RecoveryTarget.To(ArchivedCluster.At(minute), exclusive: false);
         Assert.Equal(isListed, windows.HasListed(path, target));
+    }
+
+    [Fact]
+    public async Task The_segment_after_a_set_is_listed_even_if_it_begins_a_folder()
+    {
+        var sets = new ArchivedCluster().Set("old", 1, 255_999, 255_999).Set("new", 1, 519_000, 519_000).Content();
+
+        var content = await ReadAsync(new WalScope { Set = "old", IsEndOfSet = true }, sets.Backups);
+
+        Assert.Contains(new WalSegment(1, 256_000), content.Archives[0].Segments.Keys);
+    }
+
+    [Fact]
+    public async Task A_search_reads_no_segment_before_it_is_listed()
+    {
+        var windows = await WindowsAsync(WalScope.Newest);
+        var search = new RecoverySearch(RecoveryTarget.ToTransaction(7, exclusive: true), null, null, 1)
+        {
+            Commit = new PgLsn(300_000L << 24),
+        };
+
+        var verdict = await new FindInWal(null!, search, windows).RunAsync(new(windows, search, null), default);
+
+        Assert.NotNull(verdict);
+        Assert.Null(verdict.Path);
     }
 
     [Fact]
@@ -111,7 +134,11 @@ public sealed class LongArchiveTests : IDisposable
         Assert.Equal(RepositoryListing.Files(json), files);
     }
 
-    private Task<RepositoryContent> ReadAsync(WalScope? scope) =>
+    private async Task<RecoveryWindows> WindowsAsync(WalScope scope) =>
+        await new FindRecoveryWindows(new(null, [await ReadAsync(scope)], [], null), _ => new(null, null, null), null)
+            .RunAsync((_, _, _) => Task.FromResult(new WindowEdge(ArchivedCluster.At(Segments), null, null)));
+
+    private Task<RepositoryContent> ReadAsync(WalScope? scope, IReadOnlyList<PgBackRestBackup>? sets = null) =>
         new RepositoryReader(new PgBackRestCommands("zabbix", "postgres", null), new StandInNode(_programs))
-            .ReadAsync(1, _sets, TimeSpan.FromMinutes(1), default, scope is null ? null : (scope, ["17-1"]));
+            .ReadAsync(1, sets ?? _sets, TimeSpan.FromMinutes(1), default, scope is null ? null : (scope, ["17-1"]));
 }

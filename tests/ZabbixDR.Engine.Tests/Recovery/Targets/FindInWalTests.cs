@@ -19,4 +19,15 @@ public sealed class FindInWalTests
 
         Assert.Equal(order, string.Join(' ', numbers));
     }
+
+    [Fact]
+    public void Segments_that_were_not_listed_do_not_move_its_beginning()
+    {
+        var start = DateTimeOffset.UnixEpoch;
+
+        var numbers = FindInWal.InOrder(
+            1, 9, start.AddMinutes(35), number => number is 2 or 6 or 7 ? null : start.AddMinutes(10 * number));
+
+        Assert.Equal([4, 5], numbers.Take(2));
+    }
 }
