@@ -129,8 +129,9 @@ oldest_kept_is_valid() {
         return 1
     fi
     expired=$(printf '%s\n' "$report" | sed -n 's/.* remove expired backup \(.*\)/"\1"/p' | tr '\n' ' ')
-    printf '%s\n' "$2" | grep -oE '"error":(true|false|null)|"label":"[^"]*"' | sed -n '/^"error"/{N;s/\n/:/p;}' |
-        awk -F : -v expired="$expired" '
+    sets=$(printf '%s\n' "$2" | grep -oE '"error":(true|false|null)|"label":"[^"]*"' | sed -n '/^"error"/{N;s/\n/:/p;}')
+    printf '%s\n' "$expired" "$sets" | awk -F : '
+        NR == 1 { expired = $0; next }
         index(expired, $4) { takes_valid += $2 != "true"; next }
         oldest == "" { oldest = $2 }
         END { exit (takes_valid && oldest == "true") }'
@@ -167,6 +168,7 @@ repository_faults() {
     members=$members'|"(label|zabbixdr-[a-z-]+)":"[0-9FDI_-]*|[0-9][}],"type":"[a-z]+"'
     {
         printf '%s\n' "$info" | grep -aoE "$members" | sed 's/^/info /'
+        echo "outside $(outside_sets "$info")"
         printf '%s\n' "$manifests" | sed 's/^/backup /'
         printf '%s\n' "$archive" | sed 's/^/archive /'
         printf '%s\n' "$archive" | grep -oE '^[0-9.-]+/[0-9A-F]{16}/[0-9A-F]{24}-' | sort -u -t / -k 1,1 |
@@ -177,8 +179,7 @@ repository_faults() {
             eval "$2 repo-get archive/\"\$stanza\"/$file" | awk -v file="${file%.history}" '
                 BEGIN { sub("/", " ", file) } { print "history", file, $0 }'
         done
-    } | awk -v wal_sets="$wal_sets" -v wal_type="$wal_type" -v outside="$(outside_sets "$info")" "$faults_program" ||
-        echo "ERROR: awk failed."
+    } | awk -v wal_sets="$wal_sets" -v wal_type="$wal_type" "$faults_program" || echo "ERROR: awk failed."
 }
 
 # verify ends with 0 also when files are missing or damaged. Its status ignores missing WAL and missing sets.

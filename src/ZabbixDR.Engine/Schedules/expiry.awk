@@ -1,7 +1,8 @@
 # Plans the expiry of a repository that keeps backups. KeptSets, ExpiryPlan and RetentionRecord have the same rules.
 # It follows info-sets.awk.
-# Variables: rules (such as repo=1,full=2,monthly=12), now (Unix time), due (the labels that the retention has passed),
-# and has_archive (1 if pgbackrest.conf has a retention for WAL).
+# Variables: rules (such as repo=1,full=2,monthly=12), now (Unix time), and has_archive (1 if pgbackrest.conf has a
+# retention for WAL). Descriptor 3 has a line with the labels that the retention has passed: they may be too many for
+# an argument.
 # Output: one step on each line: annotate or expire, and its options.
 function fail(reason) {
     print "ERROR: " reason " Nothing was expired."
@@ -107,6 +108,7 @@ function expires(one) { return (one in is_due) && !(one in kept) }
 END {
     if (depth != 0 || sets == 0) fail("the list of backups cannot be read.")
     for (count = split(rules, words, /[,=]/); count > 0; count -= 2) rule[words[count - 1]] = words[count]
+    if ((getline due < "/dev/fd/3") != 1) fail("the list of expired backups cannot be read.")
     for (count = split(due, words, " "); count > 0; count--) is_due[words[count]] = 1
     for (set = 1; set <= sets; set++) {
         label[set] = field[set, "label"]

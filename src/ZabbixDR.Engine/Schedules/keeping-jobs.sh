@@ -12,7 +12,9 @@ plan_expiry() {
     esac
     due=$(printf '%s\n' "$3" | sed -n 's/.* remove expired backup \([0-9FDI_-]*\)$/\1/p' | tr '\n' ' ')
     has_archive=$(printf '%s\n' "$3" | grep -c "command begin.* --repo$repository-retention-archive=")
-    read_sets "$4" "$expiry_program" -v rules="$1" -v now="$2" -v due="$due" -v has_archive="$has_archive"
+    read_sets "$4" "$expiry_program" -v rules="$1" -v now="$2" -v has_archive="$has_archive" 3<<DUE
+$due
+DUE
 }
 
 # The command accepts page errors by an option that versions before 2.60 do not know, and warn about.

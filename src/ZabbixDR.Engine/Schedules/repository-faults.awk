@@ -1,9 +1,8 @@
 # Finds the faults that pgBackRest's verify does not report. Backups/Faults has the same rules.
 # Input: lines that begin with their kind: info (one member of the JSON), backup and archive (a path of the listing),
-# history (the archive, the timeline, and one line of its history file), and size (the archive, and the size that one
-# of its segments states).
-# Variables: wal_sets and wal_type (the options retention-archive and retention-archive-type), and outside (the labels
-# of the sets outside the history in service, each between spaces).
+# history (the archive, the timeline, and one line of its history file), size (the archive, and the size that one of its
+# segments states), and outside (the labels of the sets outside the history in service, each between spaces).
+# Variables: wal_sets and wal_type (the options retention-archive and retention-archive-type).
 # Output: one line for each fault.
 
 function hex(digits,    i, number) {
@@ -41,6 +40,7 @@ $1 == "archive" && split($2, part, "/") == 3 && substr(part[3], 25, 1) == "-" {
     if (substr(part[3], 1, 24) > newest[key] "") newest[key] = substr(part[3], 1, 24)
     paths[key] += 0
 }
+$1 == "outside" { outside = $0 }
 $1 == "size" && $3 >= 2 ^ 20 { sub(/.*-/, "", $2); stated[$2] = $3 }
 $1 == "history" && $4 ~ /^[0-9]+$/ {
     sub(/.*-/, "", $2)

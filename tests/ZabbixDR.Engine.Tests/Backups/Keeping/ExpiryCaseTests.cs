@@ -30,6 +30,20 @@ public sealed partial class ExpiryCaseTests : IDisposable
     public void A_mark_keeps_its_set_and_the_sets_that_it_needs_until_it_ends(string sets, string steps) =>
         Assert.Equal(steps, StepsOf(Make(WithKeep(), sets)));
 
+    // Their labels are longer than one argument of a program may be.
+    [Fact]
+    public void Thousands_of_sets_expire_at_once()
+    {
+        var repository = new ModelRepository(WithKeep()) { Now = TimeOf("2027-01-01") };
+        foreach (var type in $"F{new string('D', 4000)}FF")
+        {
+            repository.Now = repository.Now.AddMinutes(15);
+            repository.Take(type);
+        }
+
+        Assert.Contains($"expire --set={repository.Sets[0].Label}", _steps.OfJob(repository, repository.Info));
+    }
+
     [Theory]
     [InlineData("soon")]
     [InlineData("Forever")]
