@@ -48,12 +48,21 @@ public sealed class ValueReaderTests
                 rows[..done],
                 row => slice.Items.ContainsKey(row.Item) && row.Clock >= slice.Earliest && row.Clock <= slice.Latest);
             Assert.InRange(slice.Rows, 1, 2 * size);
-            Assert.InRange(slice.Latest - slice.Earliest, 0, 10 * Day);
             done += slice.Rows;
             Assert.Equal(done < rows.Count ? rows[done].Clock / Day : null, slice.NextDay);
         }
 
         Assert.Equal(rows.Count, done);
+    }
+
+    [Fact]
+    public async Task A_value_each_day_for_years_takes_few_transactions_with_a_limited_number_of_chunks()
+    {
+        var text = string.Concat(Enumerable.Range(0, 1000).Select(day => $"1\t{day * Day}\tx\t0\n"));
+
+        var slices = await ReadAsync(Reader($"1\n{text}", s_table), size: 2000);
+
+        Assert.Equal(Enumerable.Repeat(100, 10), slices.Select(slice => slice.Rows));
     }
 
     [Fact]

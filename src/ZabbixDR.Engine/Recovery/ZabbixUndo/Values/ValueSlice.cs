@@ -8,8 +8,9 @@ namespace ZabbixDR.Engine.Recovery.ZabbixUndo.Values;
 /// <param name="previous">The day and the item with which the slice before it has ended.</param>
 internal sealed class ValueSlice((int Day, long Item)? previous)
 {
-    // A transaction locks each chunk that it makes, and the table of locks is small.
-    private const int MostDays = 10;
+    // A transaction takes several locks for each chunk that it writes to, and the table of locks is small. But each
+    // transaction also examines all chunks of the table, so they must not be many.
+    private const int MostDays = 100;
 
     private readonly ArrayBufferWriter<byte> _text = new();
     private (int Day, long Item) _first;
