@@ -40,7 +40,11 @@ internal sealed record TableCopy(DatabaseCopy Copy, TableRequest Request)
             "--no-publications", "--strict-names", $"--section={section}",
             .. tables.SelectMany(table => new[] { "-t", table }),
         ];
-        var dump = new ObservingCommand($"{Copy.BinDirectory}/pg_dump", arguments) { User = server.User };
+        var dump = new ObservingCommand($"{Copy.BinDirectory}/pg_dump", arguments)
+        {
+            User = server.User,
+            TimeLimit = Copy.TimeLimit,
+        };
         using var text = new MemoryStream();
         await Copy.Node.RunAsync(dump, text, cancellation).ConfigureAwait(false);
         return WithoutRestriction(Encoding.UTF8.GetString(text.ToArray()));
