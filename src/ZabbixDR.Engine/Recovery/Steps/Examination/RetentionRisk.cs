@@ -6,7 +6,10 @@ namespace ZabbixDR.Engine.Recovery.Steps.Examination;
 /// <summary>Finds the retention that would delete what the recovery has brought back.</summary>
 internal static class RetentionRisk
 {
-    private static readonly string s_overdue = EmbeddedText.Read("find-overdue.sql");
+    private const int MostItems = 10_000;
+
+    private static readonly string s_overdue =
+        EmbeddedText.Read("find-overdue.sql").Replace("@most", $"{MostItems}", StringComparison.Ordinal);
 
     /// <summary>Reads what the housekeeper would delete beyond its routine work, and the later data lacks.</summary>
     /// <param name="copy">The recovered server.</param>
@@ -26,8 +29,11 @@ internal static class RetentionRisk
         var unexamined = tables.Select(table => new OverdueData(
             table switch { "auditlog" => "audit", "service_alarms" => "services", _ => table.Split('_')[0] },
             table, 0, $"perhaps {table}, which could not be examined", 0));
+        var beyondLimit = (then?.Found.Values.Where(rows => rows.Length == MostItems) ?? []).Select(
+            rows => rows[0] with { Id = 0, Name = $"perhaps more than {MostItems} items in {rows[0].Table}" });
+        var lacking = found.Where(old => !still[(old.Table, old.Id)].Any(one => one.Oldest <= old.Oldest));
         return (
-            [.. found.Where(old => !still[(old.Table, old.Id)].Any(one => one.Oldest <= old.Oldest)), .. unexamined],
+            [.. unexamined, .. beyondLimit, .. lacking],
             then?.ListFailures(except: then.Locked) ?? [$"the housekeeper's work ({failure})"]);
 
         Task<(PartResults<Dictionary<string, OverdueData[]>>?, string?)> FindAsync(QueriedServer server) =>

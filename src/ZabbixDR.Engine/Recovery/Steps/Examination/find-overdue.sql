@@ -55,7 +55,7 @@ SELECT name, replace(replace(replace(replace(format(
     FROM (
         SELECT id, label, oldest FROM edges, LATERAL (SELECT CASE unit WHEN 'chunk' THEN (%s)
             ELSE (@rows) END OFFSET 0) _ (oldest)
-        WHERE oldest IS NOT NULL ORDER BY id LIMIT 10000) overdue$$,
+        WHERE oldest IS NOT NULL ORDER BY id LIMIT @most) overdue$$,
     options,
     CASE WHEN type IS NULL THEN $$SELECT 0::bigint, '' WHERE false$$
         ELSE $$SELECT DISTINCT hostid, @subject FROM items WHERE value_type = @type AND left(@subject, 1) = '{'$$ END,
