@@ -153,7 +153,8 @@ public sealed partial class SingleServerChainTests(LabFixture fixture) : SingleS
         await ShellAsync($"{files} -exec chmod 0 {{}} +");
 
         Refuse(Recovery, "StepFailed");
-        var start = await Lab.ExecAsync(Host, "sh", "-c", "runuser -u postgres -- pg_ctlcluster 17 main start");
+        var version = Lab.Plan.Generation.PostgresVersion;
+        var start = await Lab.ExecAsync(Host, "sh", "-c", $"runuser -u postgres -- pg_ctlcluster {version} main start");
         Assert.NotEqual(0, start.ExitCode);
         Run("Get-DrRun | Where-Object Status -eq Failed | Undo-DrRun");
         await RequireServiceAsync();

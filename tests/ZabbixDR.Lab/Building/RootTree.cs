@@ -38,6 +38,7 @@ internal sealed class RootTree(Generation generation, string tree, CancellationT
     public static IEnumerable<string> Recipe(Generation generation) =>
     [
         Revision, generation.Name, .. Generation.BasePackages, .. generation.Packages, .. MaskedUnits(),
+        .. OwnPackages().Select(package => $"{Path.GetFileName(package)} {File.GetLastWriteTimeUtc(package):O}"),
         .. generation.Shapes.SelectMany(shape => LabHome.DescriptionTexts("generations/" + shape)),
         .. generation.IsOld ? LabHome.DescriptionTexts("generations/" + generation.Name) : [],
     ];
@@ -123,6 +124,12 @@ internal sealed class RootTree(Generation generation, string tree, CancellationT
                 In("etc/postgresql-common/createcluster.conf"), "create_main_cluster = false\n", cancellation);
         }
 
+        if (generation.ExtraSuite is { } suite)
+        {
+            var source = $"deb {await DebianArchive.FindAsync(cancellation)} {suite} main\n";
+            await File.AppendAllTextAsync(In("etc/apt/sources.list"), source, cancellation);
+        }
+
         MovePackages(Archives, In("var/cache/apt/archives"));
         try
         {
@@ -134,6 +141,7 @@ internal sealed class RootTree(Generation generation, string tree, CancellationT
                         "apt-get", "-y", "-q", "--no-install-recommends", "-o", "Dpkg::Options::=--force-unsafe-io",
                         "install", .. generation.Packages,
                     ]));
+            if (!generation.IsOld) await InstallOwnPackagesAsync();
             if (!generation.IsOld) await LoggedAsync("unpack-proxy", InTree("sh", "-ec", UnpackProxy));
         }
         finally
@@ -144,6 +152,22 @@ internal sealed class RootTree(Generation generation, string tree, CancellationT
         // An example; the hosts' own is in /etc/pgbackrest/.
         File.Delete(In("etc/pgbackrest.conf"));
     }
+
+    private async Task InstallOwnPackagesAsync()
+    {
+        if (OwnPackages().Length == 0) return;
+        var folder = Directory.CreateDirectory(In("own")).FullName;
+        foreach (var package in OwnPackages()) File.Copy(package, Path.Combine(folder, Path.GetFileName(package)));
+        const string Install = "apt-get -y -q --no-install-recommends --allow-downgrades install /own/*.deb";
+        await LoggedAsync("own-packages", InTree("sh", "-ec", Install));
+        await Files.RemoveAsync(folder, cancellation);
+    }
+
+    /// <summary>The packages that replace Debian's, such as a release that Debian does not have yet.</summary>
+    private static string[] OwnPackages() =>
+        Environment.GetEnvironmentVariable("ZABBIXDR_LAB_PACKAGES") is { Length: > 0 } folder
+            ? [.. Directory.EnumerateFiles(folder, "*.deb").Order(StringComparer.Ordinal)]
+            : [];
 
     private async Task ReshapeAsync(string shape)
     {

@@ -14,6 +14,7 @@ public sealed record Generation(string Name, int PostgresVersion, params string[
         new("bookworm", 15),
         new("trixie", 17),
         new("forky", 18),
+        new("experimental", 19, "libpq5/experimental") { Release = "forky", ExtraSuite = "experimental" },
         new("rocky9", 17, "python3-systemd") { Release = "trixie", Shapes = ["rocky9"], Paths = HostPaths.OfRocky(17) },
         new("reference", 17, "python3-systemd", "postgresql-17-timescaledb", "pgbouncer", "nftables", "xz-utils")
         {
@@ -28,6 +29,7 @@ public sealed record Generation(string Name, int PostgresVersion, params string[
             Paths = HostPaths.OfColocated(17),
         },
         new("single", 17) { SingleOn = "trixie" },
+        new("single-experimental", 19) { SingleOn = "experimental" },
         new("single-rocky9", 17) { SingleOn = "rocky9", Paths = HostPaths.OfRocky(17) },
         new("single-split", 17) { SingleOn = "rocky9", Paths = HostPaths.OfRocky(17), IsSplit = true },
         new("single-split-debian", 17) { SingleOn = "trixie", IsSplit = true },
@@ -53,8 +55,9 @@ public sealed record Generation(string Name, int PostgresVersion, params string[
     /// <summary>A single server with a frontend, scripts and jobs. Its root tree is a minimal Debian.</summary>
     public static Generation OldServer => Find("single-old");
 
-    /// <summary>The single servers that are as their packages install them.</summary>
-    public static IEnumerable<Generation> PlainServers => All.Where(one => one is { IsSingle: true, IsOld: false });
+    /// <summary>The single servers that are as their released packages install them.</summary>
+    public static IEnumerable<Generation> PlainServers =>
+        All.Where(one => one is { IsSingle: true, IsOld: false, OfTree.ExtraSuite: null });
 
     /// <summary>The default one, with an NFS server, a kernel that has an NFS client, and SELinux.</summary>
     internal static Generation WithNfs { get; } = new(
@@ -103,6 +106,9 @@ public sealed record Generation(string Name, int PostgresVersion, params string[
 
     /// <summary>The Debian release that its packages come from.</summary>
     public string Release { get; init; } = Name;
+
+    /// <summary>A second suite of Debian, for the packages that its release lacks.</summary>
+    public string? ExtraSuite { get; private init; }
 
     /// <summary>Where things lie on its hosts.</summary>
     public HostPaths Paths { get; init; } = HostPaths.OfDebian(PostgresVersion);
