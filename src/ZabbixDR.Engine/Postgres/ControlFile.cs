@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Postgres;
@@ -12,7 +13,7 @@ namespace ZabbixDR.Engine.Postgres;
 /// </param>
 /// <param name="Minimum">The position that it must reach on that timeline.</param>
 /// <param name="SegmentSize">The size of a WAL segment in bytes.</param>
-internal sealed record ControlFile(
+internal sealed partial record ControlFile(
     string State, int Timeline, PgLsn Checkpoint, int MinimumTimeline, PgLsn Minimum, long SegmentSize)
 {
     private const string WasPrimary = "shut down";
@@ -62,16 +63,17 @@ internal sealed record ControlFile(
 
     /// <summary>Reads the control file of a data directory; null if it has no valid one.</summary>
     public static async Task<ControlFile?> ReadAsync(
-        INode node, string bin, string data, string user, CancellationToken cancellation)
-    {
-        var read = new ObservingCommand($"{bin}/pg_controldata", "-D", data)
-        {
-            User = user,
-            AcceptedExitCodes = [0, 1],
-        };
+        INode node, string bin, string data, string user, CancellationToken cancellation) =>
+        Parse(await node.RunAsync(Command(bin, data, user), cancellation).ConfigureAwait(false));
 
-        return Parse(await node.RunAsync(read, cancellation).ConfigureAwait(false));
-    }
+    public static ObservingCommand Command(string bin, string data, string user) =>
+        new($"{bin}/pg_controldata", "-D", data) { User = user, AcceptedExitCodes = [0, 1] };
+
+    /// <summary>
+    /// Whether pg_controldata has found wrong or too few bytes. It exits with 0 then, and prints whatever the bytes
+    /// say. But it has no warning for a valid file. Up to PostgreSQL 16, its warnings are on stdout.
+    /// </summary>
+    public static bool IsDamaged(IEnumerable<string> lines) => lines.Any(Damage().IsMatch);
 
     /// <summary>Reads both streams: from PostgreSQL 17 on, the warning about a damaged file is on stderr.</summary>
     public static ControlFile? Parse(CommandResult printed) => Parse(printed.Lines.Append(printed.Error));
@@ -79,9 +81,8 @@ internal sealed record ControlFile(
     /// <summary>Reads the output; null if it has another format, or if the file is damaged.</summary>
     public static ControlFile? Parse(IEnumerable<string> lines)
     {
-        // Of a damaged file, pg_controldata prints a warning about the CRC, and then whatever the bytes say.
         var all = lines.ToList();
-        if (all.Exists(line => line.Contains(" CRC ", StringComparison.Ordinal)))
+        if (IsDamaged(all))
         {
             return null;
         }
@@ -110,4 +111,7 @@ internal sealed record ControlFile(
                 || Position("Backup end location") != default,
         };
     }
+
+    [GeneratedRegex(@"^WARNING: Calculated CRC|pg_controldata: (warning: |.*: read \d+ of \d+)")]
+    private static partial Regex Damage();
 }

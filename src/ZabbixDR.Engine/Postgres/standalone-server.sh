@@ -74,9 +74,9 @@ fi
 control() {
     for d in "$data" "$elsewhere"; do
         if [ -z "$d" ] || [ ! -e "$d/global/pg_control" ]; then continue; fi
-        # A damaged file may be the reason for the recovery. pg_controldata prints its values all the same.
+        # A damaged file may be the reason for the recovery. pg_controldata warns, and prints its values all the same.
         values=$(LC_ALL=C "$bin/pg_controldata" -D "$d" 2>&1) || continue
-        case $values in *' CRC '*) ;; *) printf '%s\n' "$values" ;; esac
+        case $values in *'pg_controldata: warning: '* | *'WARNING: '*) ;; *) printf '%s\n' "$values" ;; esac
     done
 }
 largest() { control | awk -F: -v name="$1 setting" '$1 == name && $2 + 0 > most { most = $2 + 0 } END { print most + 0 }'; }

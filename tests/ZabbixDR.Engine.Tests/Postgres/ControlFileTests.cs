@@ -45,6 +45,23 @@ public sealed class ControlFileTests
         warning,
     ]));
 
+    [Theory]
+    [InlineData("19-garbled")]
+    [InlineData("19-zeros")]
+    public void A_file_with_a_damaged_version_is_not_read_either(string file) => Assert.Null(Read(file));
+
+    [Fact]
+    public void The_padded_positions_of_PostgreSQL_19_are_read() =>
+        Assert.Equal((1, PgLsn.Parse("0/84FF48")), Read("19").End);
+
+    [Theory]
+    [InlineData("pg_controldata: warning: control file version (0) does not match the version understood", true)]
+    [InlineData("pg_controldata: error: could not read file \"d/global/pg_control\": read 0 of 312", true)]
+    [InlineData("pg_controldata: error: could not open file \"pg_control\" for reading: Permission denied", false)]
+    [InlineData("sudo: unable to resolve host db", false)]
+    public void Only_wrong_content_is_damage(string error, bool isDamaged) =>
+        Assert.Equal(isDamaged, ControlFile.IsDamaged([error]));
+
     private static ControlFile Read(string server) =>
         ControlFile.Parse(File.ReadAllLines(Path.Combine(s_folder, $"controldata-{server}.txt")))!;
 }

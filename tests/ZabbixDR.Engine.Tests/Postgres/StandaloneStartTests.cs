@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Tests.Nodes;
@@ -18,6 +19,31 @@ public sealed class StandaloneStartTests
         rm data/postgresql.conf
         sh -c "$1" zabbixdr "$bin" "$folder/data" '' '' "$folder" -c "data_directory=$folder/data" -C wal_segment_size
         """;
+
+    [Fact]
+    public void The_values_of_a_damaged_control_file_do_not_reach_the_server()
+    {
+        using var programs = new StandInPrograms();
+        programs.Add("pg_controldata", """cat "$2/global/pg_control" """);
+        programs.Add("postgres", """case $1 in -C) exit 1 ;; esac; printf '%s\n' "$@" """);
+        string[] data = [Data("19"), Data("19-garbled")];
+        var script = StandaloneServer.Prelude + NodeScript.Read("standalone-server.sh");
+
+        var started = programs.Run(["sh", "-c", script, "zabbixdr", programs.Folder, .. data, "", programs.Folder]);
+
+        Assert.Equal(
+            ["max_connections=100", "wal_level=replica", "wal_log_hints=off"],
+            started.Output.Split('\n').Where(line => Regex.IsMatch(line, "^(max_connections|wal_l)")).Order());
+
+        string Data(string name)
+        {
+            var folder = Directory.CreateDirectory($"{programs.Folder}/{name}/global").Parent!.FullName;
+            File.WriteAllText($"{folder}/PG_VERSION", "19");
+            var recorded = Path.Combine(AppContext.BaseDirectory, "Postgres", "Recorded", $"controldata-{name}.txt");
+            File.Copy(recorded, $"{folder}/global/pg_control");
+            return folder;
+        }
+    }
 
     [ProgramFact("pg_ctlcluster", "postgresql")]
     public void A_backup_with_large_segments_starts_without_a_configuration_file()

@@ -14,6 +14,7 @@ public sealed class SingleServerScenarioTests
 {
     private const string Start = "sudo systemctl start postgresql@17-main";
     private const string Incompatible = "FATAL:  database files are incompatible with server";
+    private const string InRussian = "ВАЖНО:  файлы базы данных несовместимы с сервером";
     private const string Recover = "Restore-PgPointInTime -Latest";
 
     private static readonly Dictionary<string, Func<DeploymentState>> s_states = new()
@@ -23,10 +24,9 @@ public sealed class SingleServerScenarioTests
         ["stopped"] = () => Stopped(),
         ["wrong setting"] = () => Stopped("failed", "FATAL:  configuration file \"postgresql.conf\" contains errors"),
         ["damaged"] = () => Stopped("failed", "PANIC:  could not locate a valid checkpoint record at 0/C000080"),
-        ["garbled"] = () => new(Stopped("failed", Incompatible).Readings with
-        {
-            Leftovers = new() { Servers = [new(Host, null, default)] },
-        }),
+        ["garbled"] = () => WithoutControl(Incompatible, isDamaged: true),
+        ["garbled in Russian"] = () => WithoutControl(InRussian, isDamaged: true),
+        ["closed control file"] = () => WithoutControl("FATAL:  wrong ownership", isDamaged: false),
         ["restored by hand"] = () => Measured(SampleWal.Server(Host, 100, 200) with { HasBackupLabel = true }, 150),
         ["old disk image"] = () => Measured(SampleWal.Server(Host, 100, 200), archived: 900),
         ["timeline not archived"] = () => Measured(SampleWal.Server(Host, 100, 200, fork: 50), archived: 900),
@@ -56,6 +56,8 @@ public sealed class SingleServerScenarioTests
     [InlineData("wrong setting", "is not running", Start)]
     [InlineData("damaged", "its data is damaged", Recover)]
     [InlineData("garbled", "its data is damaged", Recover)]
+    [InlineData("garbled in Russian", "its data is damaged", Recover)]
+    [InlineData("closed control file", "is not running", Start)]
     [InlineData("restored by hand", "its data is not the newest", Recover)]
     [InlineData("old disk image", "its data is not the newest", Recover)]
     [InlineData("timeline not archived", "is not running", Start)]
@@ -146,6 +148,12 @@ public sealed class SingleServerScenarioTests
         Assert.Equal(
             DrObjectiveStatus.Missed, objectives.Single(one => one.Scenario == FailureScenario.FullRebuild).RpoStatus);
     }
+
+    private static DeploymentState WithoutControl(string error, bool isDamaged) =>
+        new(Stopped("failed", error).Readings with
+        {
+            Leftovers = new() { Servers = [new(Host, null, default) { IsControlDamaged = isDamaged }] },
+        });
 
     private static DeploymentState WithoutBackups(DeploymentState state) =>
         new(state.Readings with { Backups = new(null, SampleAnswers.Silence) });

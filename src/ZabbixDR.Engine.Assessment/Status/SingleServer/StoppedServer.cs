@@ -50,13 +50,15 @@ internal static class StoppedServer
                 Decision = "If you have mounted the volume of its WAL since, start it instead: "
                     + NextCommand.Systemctl(state, server.Name, service.Unit, "start"),
             }),
-            _ when HasGarbledControlFile(state, service) => Recover(now, damaged with
+            _ when server.Postgres.IsStarting => Starting(now, service, scenario),
+
+            // The log may be in any language, and blames the program if the file's version is damaged (xlog.c).
+            _ when state.Leftovers.Servers is [{ IsControlDamaged: true }] => Recover(now, damaged with
             {
                 Cause = Causes.Join("pg_controldata finds no valid control file", scenario.Cause),
                 Decision = "Check the storage. Make sure that this is not a failed upgrade: PG_VERSION in the data "
                     + $"directory must say {state.Topology.Postgres!.Version}.",
             }),
-            _ when server.Postgres.IsStarting => Starting(now, service, scenario),
             _ when state.Readings.RecentWal.Value?.Conflict is { } conflict =>
                 Outdated(now, service, scenario with { Cause = $"{conflict}" }) with
                 {
@@ -114,11 +116,6 @@ internal static class StoppedServer
         service is { IsDown: true, Error.Value.Line: var line }
         && (line.Contains("required WAL directory", StringComparison.Ordinal)
             || line.Contains("missing directory \"pg_wal/", StringComparison.Ordinal));
-
-    // PostgreSQL compares the version in pg_control before its checksum, and so blames its own program (xlog.c).
-    private static bool HasGarbledControlFile(DeploymentState state, ServiceReading service) =>
-        state.Leftovers.Servers is [{ Control: (null, null) }]
-        && service.Error.Value?.Line.Contains("files are incompatible", StringComparison.Ordinal) is true;
 
     // An archive that ends on an earlier timeline only lacks the newest WAL.
     private static string? WhyOutdated(DeploymentState state) => state.Leftovers switch

@@ -58,6 +58,7 @@ internal static class ReadServerData
         DeploymentSession deployment, RunLeftovers found, INode node, CancellationToken cancellation)
     {
         ObservingCommand? dump = null;
+        var isDamaged = false;
         var server = DrException.TryAsync(() => deployment.Postgres.GetStatusAsync(node, cancellation));
         var unit = DrException.TryAsync(() => UnitReport.ReadAsync(node, found.PatroniUnit, cancellation));
         var control = DrException.TryAsync(ReadControlAsync);
@@ -66,6 +67,7 @@ internal static class ReadServerData
         var read = new ServerData(node.Name, (await server.ConfigureAwait(false)).Value, new(file, unread))
         {
             Patroni = (await unit.ConfigureAwait(false)).Value,
+            IsControlDamaged = isDamaged,
         };
         return (read, dump);
 
@@ -80,7 +82,9 @@ internal static class ReadServerData
                     ? aside
                     : paths.PostgresDataDirectory!;
             var bin = paths.PostgresBinDirectory!;
-            var values = await ControlFile.ReadAsync(node, bin, data, user, cancellation).ConfigureAwait(false);
+            var printed = await node.RunAsync(ControlFile.Command(bin, data, user), cancellation).ConfigureAwait(false);
+            var values = ControlFile.Parse(printed);
+            isDamaged = ControlFile.IsDamaged(printed.Lines.Append(printed.Error));
             dump = values is null ? null : ReadWalEnd.Command(bin, data, values) with { User = user };
             return values;
         }

@@ -12,6 +12,9 @@ internal sealed record ServerData(string Name, PostgresStatus? Status, Fact<Cont
 {
     public UnitReport? Patroni { get; init; }
 
+    /// <summary>Whether it has a control file that can be opened, but whose content is not valid.</summary>
+    public bool IsControlDamaged { get; init; }
+
     /// <summary>The measured end of its WAL. It is read only while no server accepts writes.</summary>
     public WalEnd? Wal { get; init; }
 
