@@ -340,7 +340,7 @@ public sealed class PgBackRestClient
         {
             ["linked"] => null,
             ["reset" or "broken"] => new(segment, IsReset: result.Lines[0] == "reset"),
-            _ => throw PgBackRestErrors.SegmentUnreadable(node.Name, command, BackupConsole.ErrorIn(result.Error)),
+            _ => throw PgBackRestErrors.SegmentUnreadable(node.Name, command, result),
         };
     }
 
@@ -366,7 +366,7 @@ public sealed class PgBackRestClient
             var command = On(node).FindInSegment(repository, segment.Name, wanted, timeLimit, following);
             var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);
             return WalAnswer.Parse(result.Lines)
-                ?? throw PgBackRestErrors.SegmentUnreadable(node.Name, command, BackupConsole.ErrorIn(result.Error));
+                ?? throw PgBackRestErrors.SegmentUnreadable(node.Name, command, result);
         }
     }
 }

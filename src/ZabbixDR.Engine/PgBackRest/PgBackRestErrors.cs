@@ -1,5 +1,7 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.PgBackRest.Output;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using static ZabbixDR.Engine.PgBackRest.PgBackRestText;
 
 namespace ZabbixDR.Engine.PgBackRest;
@@ -191,10 +193,20 @@ internal static class PgBackRestErrors
         "Run the command on that node and check its output.", cause);
 
     /// <error>An archived WAL segment cannot be read.</error>
-    public static DrException SegmentUnreadable(string node, NodeCommand command, string text) => DrException.Of(
-        DrErrorKind.Remote, node, Running(command), text.Length > 0 ? Printable(text) : "there was no output",
-        "The segment may have expired in the meantime. "
-            + "Or the node has no data directory, from which pgBackRest learns which archive to use.");
+    public static DrException SegmentUnreadable(string node, NodeCommand command, CommandResult result)
+    {
+        if (result.Lines is ["newer"])
+        {
+            var finding = $"its format is newer than that of PostgreSQL {WalFormat.NewestKnown}";
+            return DrException.Of(DrErrorKind.InvalidData, node, Running(command), finding, "Upgrade ZabbixDR.");
+        }
+
+        var text = BackupConsole.ErrorIn(result.Error);
+        return DrException.Of(
+            DrErrorKind.Remote, node, Running(command), text.Length > 0 ? Printable(text) : "there was no output",
+            "The segment may have expired in the meantime. "
+                + "Or the node has no data directory, from which pgBackRest learns which archive to use.");
+    }
 
     /// <error>pgbackrest verify ended without a result.</error>
     public static DrException VerifyBroke(string node, NodeCommand command, int code, string text) => DrException.Of(

@@ -5,8 +5,9 @@
 #   For one transaction also: its first record in the segment ("begin"), its change of a database ("database"), and each
 #   record that names the next transaction ("next").
 #   "cut" says that the input ends within a record that may be wanted.
-#   The last line is "read". Without it the input was no WAL.
-# The layout is that of xlog_internal.h, xlogrecord.h and xact.h, unchanged from PostgreSQL 9.5 to 18.
+#   The last line is "read". Without it the input was no WAL. The only line is "newer" for an unknown format.
+# The layout is that of xlog_internal.h, xlogrecord.h and xact.h, from PostgreSQL 9.5 to 19. A page's magic number
+# tells its version: 19 has d122, and has moved a flag at d11c. wal-link.sh has the same numbers.
 # Large numbers stay hexadecimal text: awk computes with 53 bits.
 
 function number(digits,    i, sum) {
@@ -71,7 +72,12 @@ NR > page_start + page || NR == 1 {
     page_start = NR - 1
     flags = number(substr($1, 12, 1))
     header = int(flags / 2) % 2 ? 5 : 3
-    if (NR == 1 && header == 3) exit
+    if (NR == 1) {
+        magic = number(substr($1, 13, 4))
+        if (magic > number("d122") && magic < number("e000")) { print "newer"; exit }
+        if (header == 3) exit
+        overwrite_flag = magic < number("d11c") ? 8 : 4
+    }
     if (NR > 1 && header == 5) in_next = 1
     next
 }
@@ -88,7 +94,7 @@ NR == page_start + 3 {
     } else if (left > 0 && flags % 2 == 0) {
         # The record before is not whole. PostgreSQL goes on only where the page says so.
         left = 0
-        if (flags < 8) exit
+        if (int(flags / overwrite_flag) % 2 == 0) exit
     } else if (left > 0 && header == 5) {
         # Segments in the middle of a long record may be left out. Each segment says how much of the record is left.
         left = words(number(substr($1, 9)))

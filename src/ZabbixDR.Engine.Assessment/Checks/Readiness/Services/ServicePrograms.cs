@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Services;
@@ -31,9 +32,9 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
 
     public override string Tries => "Starts Patroni, PostgreSQL's programs, etcd, PgBouncer, pgBackRest and the Zabbix "
         + "server under each service's account to get their versions. Compares PostgreSQL with its data "
-        + "directory, etcd with the running members, pgBackRest with PostgreSQL, Zabbix with its schema and with "
-        + "the versions that ZabbixDR knows, and the nodes with each other. Compares PostgreSQL and TimescaleDB with "
-        + "the limits that Zabbix recorded at its last start.";
+        + "directory, etcd with the running members, pgBackRest with PostgreSQL, Zabbix with its schema, Zabbix and "
+        + "PostgreSQL with the versions that ZabbixDR knows, and the nodes with each other. Compares PostgreSQL and "
+        + "TimescaleDB with the limits that Zabbix recorded at its last start.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.OnlyObserves(topology);
 
@@ -75,7 +76,7 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
 
         var fault = name switch
         {
-            InstalledService.Postgres => AgainstDataDirectory(state, node, service),
+            InstalledService.Postgres => AgainstDataDirectory(state, node, service) ?? AgainstReaders(node, version),
             InstalledService.Etcd => AgainstRunningEtcd(state, node, version),
             InstalledService.Zabbix => AgainstDatabase(state, node, service),
             InstalledService.PgBackRest =>
@@ -98,6 +99,17 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
                 + $"directory has {data}",
                 $"Install PostgreSQL {data} on {node}, or correct {LayoutAdvice.Of(state.Topology).BinDirectory}.");
     }
+
+    private static DrCheck? AgainstReaders(string? node, Version postgres) =>
+        postgres.Major <= WalFormat.NewestKnown
+            ? null
+            : Verdict.Fail(
+                node,
+                $"PostgreSQL {WalFormat.NewestKnown} or older",
+                $"{postgres.Major}",
+                $"ZabbixDR does not know the WAL format of PostgreSQL {postgres.Major}, so it cannot check the archive "
+                    + "or find a recovery target in it",
+                "Upgrade ZabbixDR.");
 
     // The cluster has the minor version of its oldest member. etcd refuses to go below it, or to skip one.
     private static DrCheck? AgainstRunningEtcd(DeploymentState state, string? node, Version version)

@@ -121,6 +121,7 @@ function regrouped(xid, text,  list, count, i, file, links, types, files, seen, 
 # save it. Gives its words, and by the number of each row the word at which its data begins. The line pointers begin at
 # word 6. Byte 18 of a row has the number of its columns, and byte 22 the length of its header (bufpage.h, htup_details.h).
 function image(line, name, word, row, columns,  command, text, part, count, words, i, at) {
+    if (ENVIRON["knows_pages"] == "") return
     command = "cd \"$scratch\" && " dump("-q -s " place(line) " -n 1 --save-fullpage=page", segmentOf(place(line)), current) " >/dev/null 2>&1 && od -An -v -tu4 page/*." name "_main 2>/dev/null; rm -rf \"$scratch/page\""
     while ((command | getline text) > 0) { count = split(text, part, " "); for (i = 1; i <= count; i++) word[words++] = part[i] }
     close(command)

@@ -20,9 +20,12 @@ workers=$(($(nproc) / 4))
 
 # pg_waldump spends most of its time on the text of a record, and half of the records are those of indexes. Before
 # version 15, it takes only the last of several -r options.
-case $("$bin/pg_waldump" --version) in
+version=$("$bin/pg_waldump" --version)
+case $version in
     *') 1'[0-4][!0-9]*) filter='' ;;
     *) filter='-r Heap -r Heap2 -r Transaction -r Storage -r Database -r Standby -r XLOG' ;;
 esac
-export bin fetch scratch condense workers filter LC_ALL=C TZ=UTC
+# The layout of the catalog's pages is known up to version 19.
+case $version in *'(PostgreSQL) 1'[0-9]*) knows_pages=1 ;; *) knows_pages='' ;; esac
+export bin fetch scratch condense workers filter knows_pages LC_ALL=C TZ=UTC
 nice -n 19 awk "$@"

@@ -91,6 +91,21 @@ public sealed class WalDumpScriptTests : IDisposable
         Assert.True(all.Count > 5);
     }
 
+    [Theory]
+    [InlineData("19.0", true)]
+    [InlineData("20.0", false)]
+    public async Task Pages_of_the_catalog_are_read_only_if_their_layout_is_known(string version, bool areRead)
+    {
+        var noting = WalDump.Replace("17.0", version, StringComparison.Ordinal)
+            .Replace("start='' ", """echo "$*" >>"$0.calls"; start='' """, StringComparison.Ordinal);
+        await File.WriteAllTextAsync($"{_folder}/pg_waldump", noting);
+
+        await RunAsync(new(DateTimeOffset.UnixEpoch, DateTimeOffset.MaxValue.AddYears(-1)));
+
+        var calls = await File.ReadAllTextAsync($"{_folder}/pg_waldump.calls");
+        Assert.Equal(areRead, calls.Contains("--save-fullpage", StringComparison.Ordinal));
+    }
+
     // A hypertable itself has no page, and neither has a compressed chunk.
     [Fact]
     public async Task A_rewrite_that_copies_no_page_is_no_truncation()
