@@ -52,6 +52,7 @@ internal static class StandaloneSettings
 
         // A later target is set with ALTER SYSTEM. A login trigger could refuse each session, or change the data.
         (17, Newest, "allow_alter_system=on"), (17, Newest, "event_triggers=off"),
+        (19, Newest, "debug_print_raw_parse=off"),
     ];
 
     // Nothing may change the recovered data, or reach other systems. A server ignores the settings of an extension that

@@ -37,6 +37,7 @@ public sealed class SingleServerFilesTests
     [InlineData(Debian, $"{Config}/pg_hba.conf /etc/systemd/system/postgresql@.service.d/own.conf", "Postgres")]
     [InlineData(Rocky, $"{Data}/postgresql.auto.conf", "Postgres")]
     [InlineData(Rocky, $"{Data}/pg_ident.conf", "PostgresReload")]
+    [InlineData(Rocky, $"{Data}/pg_hosts.conf", "PostgresReload")]
     public void The_server_restarts_for_its_files_unless_a_reload_is_enough(string unit, string files, string kind)
     {
         var (topology, paths) = (With(unit), files.Split(' '));

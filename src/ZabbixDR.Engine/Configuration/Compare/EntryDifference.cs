@@ -46,7 +46,7 @@ internal static class EntryDifference
         {
             "postgresql.conf" => entries.ContainsKey(path),
             "postgresql.conf.backup" or "postgresql.base.conf.backup" => true,
-            var name => name is "pg_hba.conf.backup" or "pg_ident.conf.backup",
+            var name => name is "pg_hba.conf.backup" or "pg_ident.conf.backup" or "pg_hosts.conf.backup",
         }
         && entries.ContainsKey($"{path[..^UnixPath.Name(path).Length]}postgresql.base.conf");
 

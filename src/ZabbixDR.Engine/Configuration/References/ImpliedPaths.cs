@@ -15,6 +15,7 @@ internal static class ImpliedPaths
             (string Name, PathUse Use)[] parts =
             [
                 ("postgresql*.conf", PathUse.Source), ("pg_hba.conf", PathUse.Source),
+                ("pg_hosts.conf", PathUse.Source),
                 ("patroni.dynamic.json", PathUse.Source), ("*/", PathUse.Output), ("pg_tblspc/*", PathUse.Output),
             ];
             return parts.Select(part => new PathMention($"{found.Real}/{part.Name}", part.Use, found.Real));

@@ -101,10 +101,12 @@ internal static partial class FaultPatterns
 
     // From xlogrecovery.c, xlogutils.c, slru.c, relmapper.c, relcache.c, twophase.c and the redo functions. A missing
     // empty directory and the file of a slot are repaired in place, and pg_wal may be on a disk that is not mounted.
+    // From PostgreSQL 19 on, slru.c names the file in the message, and the transaction in the detail.
     [GeneratedRegex(
         "(FATAL|PANIC): .*(invalid page in block|could not (read block|locate .*checkpoint)|control file|pg_control"
         + "|could not find redo location|relation mapping file|is not a valid data directory"
         + "|could not access status of transaction|could not open critical system index|references to invalid pages"
+        + "|could not [a-z ]+ file \"pg_(xact|multixact|subtrans|commit_ts|serial)/"
         + "|could not (open|read) file \"(global|base)/[^\"]*\".*: (No such file|read \\d+ of|Input/output error)"
         + "|invalid (redo |checkpoint record|next transaction ID|max offset number|lp$)"
         + "|failed to add (new )?(tuple|item)|corrupted (page pointers|line pointer|item lengths|two-phase state))"

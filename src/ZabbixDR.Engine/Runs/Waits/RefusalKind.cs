@@ -30,7 +30,7 @@ internal sealed record RefusalKind(string Why, string Words, string Remedy, bool
         "its data is damaged",
         "invalid page in block|could not (read blocks?|open file|access status of transaction)|unexpected zero page"
             + "|(missing|unexpected) chunk |corrupt|is not a btree|overlaps with invalid duplicate|failed to re-find"
-            + "|from before relfrozenxid",
+            + "|from before relfrozenxid|at offset [0-9]+: read too few bytes",
         "Check the storage. A damaged index needs only REINDEX. If a standby can read the table, run "
             + "Invoke-PatroniSwitchover, then Invoke-PgBackRestBackup -Type Full, and then Reset-PatroniMember for "
             + "this server. Otherwise run Restore-PgPointInTime -Latest.")

@@ -34,6 +34,11 @@ public sealed class ZabbixServerLogTests
 
         """;
 
+    [Fact]
+    public void A_truncated_commit_log_is_damage_in_the_words_of_PostgreSQL_19() => Assert.Equal(
+        RefusalKind.Damage,
+        RefusalKind.Of("could not read from file \"pg_xact/0000\" at offset 0: read too few bytes"));
+
     [Theory]
     [InlineData("__zbx_shmem_malloc(): please increase CacheSize configuration parameter", "LimitReached")]
     [InlineData("listener failed: bind() for [[-]:10051] failed: [98] Address already in use", "PortInUse")]

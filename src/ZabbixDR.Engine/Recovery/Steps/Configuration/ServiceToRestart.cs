@@ -96,7 +96,8 @@ internal sealed partial record ServiceToRestart(string Unit, ServiceKind Kind)
     internal static ServiceKind KindOfDatabase(DrTopology topology, PlatformLayout platform, IEnumerable<string> paths)
     {
         var server = new DrTopologyNode("", "", "", null, [NodeRole.Postgres]);
-        var others = paths.Where(path => UnixPath.Name(path) is not ("pg_hba.conf" or "pg_ident.conf"));
+        var others = paths.Where(
+            path => UnixPath.Name(path) is not ("pg_hba.conf" or "pg_ident.conf" or "pg_hosts.conf"));
         var needsStart = Of(server, topology, platform, [.. others]).Contains(topology.Layout().Unit(platform));
         return topology.Layout().Choose(
             cluster: ServiceKind.Patroni, singleServer: needsStart ? ServiceKind.Postgres : ServiceKind.PostgresReload);
