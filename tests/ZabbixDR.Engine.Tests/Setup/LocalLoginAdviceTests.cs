@@ -16,6 +16,10 @@ public sealed class LocalLoginAdviceTests
     [Theory]
     [InlineData("", Shared, "edit-config --apply -")]
     [InlineData($"  pg_hba: [{Rule}]", Shared, $"{File} && sudo systemctl kill")]
+    [InlineData($"  pg_hba_primary: [{Rule}]", Shared, $"{File} && sudo systemctl kill")]
+    [InlineData($"  pg_hba_primary: [{Rule}]", Shared, "edit-config")]
+    [InlineData("", $$$"""{"postgresql": {"pg_hba_replica": ["{{{Rule}}}"]}}""", "pg_hba_replica")]
+    [InlineData("  parameters_primary: {hba_file: /etc/hba}", Shared, "pg_ctl reload")]
     [InlineData("", "{}", "/data/pg_hba.conf && sudo -u postgres /bin/pg_ctl reload -D /data")]
     [InlineData("  parameters: {hba_file: /etc/hba}", Shared, "pg_ctl reload")]
     [InlineData("  parameters: {hba_file: /data/pg_hba.conf}", Shared, "edit-config")]
@@ -39,9 +43,12 @@ public sealed class LocalLoginAdviceTests
     [InlineData($"  pg_hba: # rules\n    # all\n    -   '{Rule}' # TLS\n")]
     [InlineData($"  pg_hba: [\"{Rule}\"]\n")]
     [InlineData($"  pg_hba: [\n    {Rule}]\n")]
+    [InlineData($"  pg_hba_primary:\n  - {Rule}\n  pg_hba: [{Rule}]\n")]
+    [InlineData($"  pg_hba: &rules\n  - {Rule}\n  pg_hba_primary: *rules\n")]
     public async Task The_line_goes_before_the_rules_in_the_file_of_Patroni(string rules)
     {
-        var start = new ProcessStartInfo("sed", [LocalLoginAdvice.SedScript(Start + rules, "postgres")!])
+        string[] keys = rules.Contains("_primary") ? ["pg_hba_primary", "pg_hba"] : ["pg_hba"];
+        var start = new ProcessStartInfo("sed", LocalLoginAdvice.SedScripts(Start + rules, "postgres", keys))
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -52,6 +59,7 @@ public sealed class LocalLoginAdviceTests
 
         var changed = PatroniLayers.Of("pg-a", [(File, await sed.StandardOutput.ReadToEndAsync())], []);
 
-        Assert.Equal(["local all postgres peer", Rule], PatroniFile.Items(changed.Find("postgresql", "pg_hba")!.Node));
+        Assert.All(keys, key => Assert.Equal(
+            ["local all postgres peer", Rule], PatroniFile.Items(changed.Find("postgresql", key)!.Node)));
     }
 }
