@@ -50,8 +50,7 @@ internal sealed class Partition(DeploymentState state, ReadinessEvidence evidenc
     /// </summary>
     public static CmdletCall? WhyCommitsStayBlocked(DeploymentState state) => state.Patroni switch
     {
-        { SynchronousMode: PatroniSynchronousMode.Off } => new CmdletCall("Set-PatroniConfiguration")
-            .With("Parameter", new CmdletCall.Expression("@{ synchronous_standby_names = $null }")),
+        { SynchronousMode: PatroniSynchronousMode.Off } => ForgetStandbys(state),
         { SynchronousModeStrict: true } => NextCommand.AcceptCommits,
         _ => null,
     };
@@ -296,6 +295,7 @@ internal sealed class Partition(DeploymentState state, ReadinessEvidence evidenc
             LossBytes = loss.Bytes,
         };
         var waits = Patroni.SynchronousMode != PatroniSynchronousMode.Off
+            || new SynchronousSettings(state.Keys).NamesForPrimary is [_, ..]
             || next.Facts.Value?.SynchronousStandbyNames is [_, ..];
         var unknown = candidate.Obstacles.Select(one => one.Reason).FirstOrDefault()
             ?? others.Prepend(candidate).Select(one => one.Unproven?.Finding).OfType<string>().FirstOrDefault()
@@ -305,14 +305,27 @@ internal sealed class Partition(DeploymentState state, ReadinessEvidence evidenc
             : Outcome.Unknown($"It is not known whether {next} can take over: {unknown}.", "See Get-DrStatus."));
     }
 
+    private static CmdletCall ForgetStandbys(DeploymentState state)
+    {
+        const string None = "@{ synchronous_standby_names = $null }";
+        const string OfPrimary = $"@{{ postgresql = @{{ parameters_primary = {None} }} }}";
+        var call = new CmdletCall("Set-PatroniConfiguration").With("Parameter", new CmdletCall.Expression(None));
+        return new SynchronousSettings(state.Keys).NamesForPrimary is null
+            ? call
+            : call.With("Setting", new CmdletCall.Expression(OfPrimary));
+    }
+
     private Outcome? Blocked(Outcome outcome)
     {
+        var (settings, primary) = (new SynchronousSettings(state.Keys), outcome.Primary!);
+
         // Patroni does not change a synchronous_standby_names that was set by hand.
         var others = Standbys.FindAll(one => one != outcome.Primary && state.IsFollowing(one));
         var hasStandby = Patroni.SynchronousMode == PatroniSynchronousMode.Off
-            ? StandbyNames.Parse((outcome.Primary!.Facts.Value ?? Facts).SynchronousStandbyNames)
+            ? StandbyNames.Parse(settings.NamesForPrimary ?? (primary.Facts.Value ?? Facts).SynchronousStandbyNames)
                 .AreMetBy(others.Select(state.MemberName))
-            : others.Exists(one => state.MemberOf(one) is { } member && PromotionRules.CanBeSynchronous(member));
+            : others.Exists(one => state.MemberOf(one) is { } member && PromotionRules.CanBeSynchronous(member)
+                && settings.Allows(state.MemberName(primary), member.Name));
         if (hasStandby || WhyCommitsStayBlocked(state) is not { } command)
         {
             return null;

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Documents;
+using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Cluster;
@@ -37,6 +38,11 @@ internal sealed record TemporarySyncMode(string Patch, string Original)
         {
             // The strict mode may be set without effect so far. It would block commits after the switchover.
             (patch["synchronous_mode"], patch["synchronous_mode_strict"]) = (true, false);
+        }
+
+        if (configuration[SynchronousSettings.CrossSite] is not null)
+        {
+            patch[SynchronousSettings.CrossSite] = "any";
         }
 
         var original = new JsonObject(

@@ -130,7 +130,7 @@ public sealed class DeploymentState
             ? PatroniReading.Cluster(Topology.Patroni!.Scope, views, At)
             : null;
 
-        static string? LeaderIn(PatroniView view) =>
-            view.Cluster?.Members?.FirstOrDefault(one => PatroniWords.Role(one.Role) == PatroniRole.Leader)?.Name;
+        static string? LeaderIn(PatroniView view) => view.Cluster?.Members
+            ?.FirstOrDefault(one => PatroniWords.ListedRole(one.Role) == PatroniRole.Leader)?.Name;
     }
 }

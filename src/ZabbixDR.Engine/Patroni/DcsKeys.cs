@@ -114,7 +114,10 @@ internal sealed record DcsKeys
             IsAnswering = false,
             PatroniVersion = Part(record, "version"),
         };
-        return new DcsMember(SafeText.Of(name), host, PatroniTags.Apply(member, tags).NoFailover);
+        return new DcsMember(SafeText.Of(name), host, PatroniTags.Apply(member, tags).NoFailover)
+        {
+            Site = Part(record, "site"),
+        };
     }
 
     private static string? Part(JsonElement value, string name) =>

@@ -6,6 +6,9 @@ namespace ZabbixDR.Engine.Patroni;
 /// <param name="NoFailover">Whether its tags forbid its promotion.</param>
 internal sealed record DcsMember(string Name, string? Host, bool NoFailover = false)
 {
+    /// <summary>The setting site of its Patroni, from 5.0 on. It need not be the topology's name of the site.</summary>
+    public string? Site { get; init; }
+
     /// <summary>Whether a server of the topology has its name or its address.</summary>
     public bool IsIn(DrTopology topology) => topology.NodesWith(NodeRole.Postgres).Any(IsNamedBy);
 

@@ -90,8 +90,9 @@ internal sealed class SampleAnswers(SampleDeployment sample)
             Members =
             [
                 .. sample.With(NodeRole.Postgres).Where(one => sample.Runs(one.Name))
-                    .Select(one => new DcsMember(one.Name, one.Address)),
+                    .Select(one => new DcsMember(one.Name, one.Address) { Site = one.Site }),
             ],
+            Configuration = Config.ToJsonString(),
             Failsafe = [A, B],
             LeaderPosition = Position,
             Timeline = 2,

@@ -154,6 +154,22 @@ public sealed class PredictSurvivalTests
     }
 
     [Fact]
+    public void A_standby_that_is_named_only_for_the_primary_blocks_commits_after_a_failover()
+    {
+        var named = s_healthy with
+        {
+            Config = """
+                "synchronous_mode": false, "postgresql": {"parameters_primary": {"synchronous_standby_names": "*"}}
+                """,
+        };
+
+        var loss = Of(named, "site A");
+
+        Assert.Equal(CheckStatus.Fail, loss.Status);
+        Assert.Matches("-Setting .* parameters_primary = @{ synchronous_standby_names = .null }", loss.Remediation);
+    }
+
+    [Fact]
     public void Strict_synchronous_mode_accepts_no_commit_after_the_last_standby_is_lost()
     {
         var strict = s_healthy with { Config = """ "synchronous_mode_strict": true """ };

@@ -103,7 +103,7 @@ internal static class PatroniReading
         new()
         {
             Name = member.Name ?? "",
-            Role = PatroniWords.Role(member.Role),
+            Role = PatroniWords.ListedRole(member.Role),
             State = PatroniWords.State(member.State),
             Host = member.Host,
             Port = member.Port,

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace ZabbixDR.Engine.Patroni.Documents;
 
 /// <summary>
-/// Patroni's names for roles and states, as 3.0 and 4.x write them (patroni/postgresql/misc.py, utils.cluster_as_json).
+/// Patroni's names for roles and states, as 3.0 to 5.0 write them (patroni/postgresql/misc.py, utils.cluster_as_json).
 /// </summary>
 internal static class PatroniWords
 {
@@ -23,6 +23,9 @@ internal static class PatroniWords
         "uninitialized" => PatroniRole.Uninitialized,
         _ => PatroniRole.Unknown,
     };
+
+    /// <summary>A role of /cluster. Since 5.0, the lock holder is <c>promoted</c> until its promotion ends.</summary>
+    public static PatroniRole ListedRole(string? word) => word == "promoted" ? PatroniRole.Leader : Role(word);
 
     /// <summary>True for a primary's role in /patroni: <c>master</c> before Patroni 4, <c>primary</c> since.</summary>
     public static bool IsPrimary(string? role) => role is "master" or "primary";

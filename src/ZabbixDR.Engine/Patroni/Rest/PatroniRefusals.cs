@@ -5,7 +5,7 @@ namespace ZabbixDR.Engine.Patroni.Rest;
 
 /// <summary>
 /// The meaning of Patroni's refusals of a change, and what to do about them. Covers every status and text of
-/// patroni/api.py, and of restart and reinitialize in patroni/ha.py, in 3.0.2, 4.0.7 and 4.1.
+/// patroni/api.py, and of restart and reinitialize in patroni/ha.py, in 3.0.2, 4.0.7, 4.1 and 5.0.
 /// </summary>
 internal static class PatroniRefusals
 {
@@ -32,7 +32,8 @@ internal static class PatroniRefusals
         "I am the leader, can not reinitialize" => LeaderNotRebuilt(node, call, answer),
         "Cluster has no leader, can not reinitialize" => PatroniWithoutLeader(node, call, answer),
         "postgres is still starting" => PostgresStillStarting(node, call, answer),
-        "Switchover status unknown" => SwitchoverUnknown(node, call, answer),
+        var text when text.StartsWith("Switchover status unknown", StringComparison.Ordinal) =>
+            SwitchoverUnknown(node, call, answer),
         "Switchover failed" => SwitchoverFailed(node, call, answer),
         var text when text.EndsWith(" already in progress", StringComparison.Ordinal) =>
             PatroniBusy(node, call, answer),

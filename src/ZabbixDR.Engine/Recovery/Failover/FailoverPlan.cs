@@ -134,6 +134,9 @@ public static class FailoverPlan
             // 3. Let Patroni promote a server that is left.
             failover.MayBlockCommits ? TurnPatroniModeOff.AcceptCommits(failover.Left[0], failover.Voter) : null,
             failover.NamesLostStandbys ? TurnPatroniModeOff.ForgetStandbys(failover.Left[0], failover.Voter) : null,
+            failover is { NamesLostStandbys: true, NamesStandbysForPrimary: true }
+                ? TurnPatroniModeOff.ForgetStandbysOfPrimary(failover.Left[0], failover.Voter)
+                : null,
             failover.IsBarred ? TurnPatroniModeOff.AllowStandbys(failover.Left[0], failover.Voter) : null,
             failover.IsPaused ? TurnPatroniModeOff.Resume(failover.Left[0], failover.Voter) : null,
             failover.AreOthersOff ? FreeLeaderKey.Plan(failover.Voter, leaderKey, failover.Left) : null,

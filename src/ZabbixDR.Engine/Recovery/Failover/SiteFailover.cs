@@ -47,6 +47,9 @@ internal sealed record SiteFailover(
     /// <summary>Whether commits would wait for the standbys of a synchronous_standby_names set by hand.</summary>
     public bool NamesLostStandbys { get; init; }
 
+    /// <summary>Whether Patroni's parameters_primary has such a setting.</summary>
+    public bool NamesStandbysForPrimary { get; init; }
+
     /// <summary>Adds what the rules say of the successor.</summary>
     public SiteFailover With(DeploymentState state, FailoverCandidate next, IEnumerable<ServerReading> left)
     {
@@ -54,8 +57,11 @@ internal sealed record SiteFailover(
         var standbys = left.Where(one => one != next.Next).Select(state.MemberOf).OfType<PatroniMember>()
             .Where(one => PromotionRules.IsRunning(one) && (one.Host is not null || state.Etcd.HasQuorum is false))
             .ToList();
-        var areNamesMet = next.Next.Facts.Value is { } facts
-            ? StandbyNames.Parse(facts.SynchronousStandbyNames).AreMetBy(standbys.Select(one => one.Name))
+        var (settings, primary) = (new SynchronousSettings(state.Keys), state.MemberName(next.Next));
+        var hasStandby = standbys.Exists(
+            one => PromotionRules.CanBeSynchronous(one) && settings.Allows(primary, one.Name));
+        var areNamesMet = (settings.NamesForPrimary ?? next.Next.Facts.Value?.SynchronousStandbyNames) is { } names
+            ? StandbyNames.Parse(names).AreMetBy(standbys.Select(one => one.Name))
             : standbys.Count > 0;
         var hasLed = state.Writers.Contains(next.Next)
             || string.Equals(state.Keys?.LastLeader, state.MemberName(next.Next), StringComparison.OrdinalIgnoreCase);
@@ -68,9 +74,10 @@ internal sealed record SiteFailover(
             MayHaveLostCommits = hasLed && isAsynchronous && state.Etcd.HasQuorum is true,
             IsBarred = next.Has(ObstacleKind.Barred),
             IsPaused = state.Patroni is { Paused: true },
-            MayBlockCommits = !standbys.Exists(PromotionRules.CanBeSynchronous) && state.Patroni
+            MayBlockCommits = !hasStandby && state.Patroni
                 is not ({ SynchronousModeStrict: false } or { SynchronousMode: PatroniSynchronousMode.Off }),
             NamesLostStandbys = !areNamesMet && state.Patroni?.SynchronousMode is null or PatroniSynchronousMode.Off,
+            NamesStandbysForPrimary = settings.NamesForPrimary is not null,
         };
     }
 }

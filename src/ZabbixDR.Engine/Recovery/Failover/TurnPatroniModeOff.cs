@@ -12,6 +12,7 @@ internal sealed record TurnPatroniModeOff : NodeStep
 {
     private const string Strict = "synchronous_mode_strict";
     private const string NamesByHand = "postgresql.parameters.synchronous_standby_names";
+    private const string NamesForPrimary = "postgresql.parameters_primary.synchronous_standby_names";
 
     // Without the key, it is 30 minutes.
     private const string SlotsTtl = "member_slots_ttl";
@@ -39,6 +40,14 @@ internal sealed record TurnPatroniModeOff : NodeStep
             Undo = "Set synchronous_standby_names again with Set-PatroniConfiguration once a standby is back.",
         };
 
+    public static TurnPatroniModeOff ForgetStandbysOfPrimary(SurvivingServer server, string voter) =>
+        Plan(server, voter, NamesForPrimary) with
+        {
+            Id = "forget-standbys-of-primary",
+            What = "Remove synchronous_standby_names from parameters_primary",
+            Undo = "Set it again with Set-PatroniConfiguration -Setting once a standby is back.",
+        };
+
     // dcs/__init__.py, _get_members_slots.
     public static TurnPatroniModeOff AllowStandbys(SurvivingServer server, string voter) =>
         Plan(server, voter, SlotsTtl) with
@@ -63,7 +72,7 @@ internal sealed record TurnPatroniModeOff : NodeStep
             var isOn = Setting switch
             {
                 SlotsTtl => value?.ToString() != "0",
-                NamesByHand => value?.ToString() is [_, ..],
+                NamesByHand or NamesForPrimary => value?.ToString() is [_, ..],
                 _ => PatroniWords.IsTrue(value?.ToString()),
             };
             return new StepState(!isOn, $"{Setting} is {(isOn ? "on" : "off")}");

@@ -24,6 +24,19 @@ public sealed class PatroniReadingTests
         Assert.Null(PatroniReading.LastFork([]));
     }
 
+    // cluster_as_json in patroni/utils.py, from 5.0 on.
+    [Fact]
+    public void A_member_that_is_being_promoted_is_the_leader_already()
+    {
+        var view = View("4.0.7", "healthy", "pg-siteB");
+        var members = view.Cluster!.Members!.Select(one => one.Role == "leader" ? one with { Role = "promoted" } : one);
+
+        var cluster = PatroniReading.Cluster(
+            "zabbix-cluster", [view with { Cluster = view.Cluster with { Members = [.. members] } }], default);
+
+        Assert.Equal("pg-siteA", cluster.Leader);
+    }
+
     [Theory]
     [InlineData(0, true, 2)]
     [InlineData(100, true, 1)]

@@ -32,6 +32,12 @@ public sealed class PatroniRefusalsTests
     [InlineData(
         "switchover",
         503,
+        "Switchover status unknown after 20 seconds; operation may still be in progress",
+        "SwitchoverUnknown",
+        "it may still happen")]
+    [InlineData(
+        "switchover",
+        503,
         "failed to write failover key into DCS",
         "PatroniWithoutDcs",
         "Wait until Test-EtcdEndpoint shows that etcd")]

@@ -42,6 +42,36 @@ public sealed class FailoverRefusalTests
         Assert.Equal(isForgotten, found.NamesLostStandbys);
     }
 
+    [Fact]
+    public void Standbys_that_are_named_only_for_the_primary_are_forgotten_too()
+    {
+        const string Config =
+            """ "synchronous_mode": false, "postgresql": {"parameters_primary": {"synchronous_standby_names": "*"}} """;
+        DeploymentState state = s_lost with { Config = Config, HasKeysWithoutQuorum = true };
+        var next = Successor(state);
+
+        var found = new SiteFailover("B", [], "etcd-2", [], [], true, null).With(state, next, [next.Next]);
+
+        Assert.Equal((true, true), (found.NamesLostStandbys, found.NamesStandbysForPrimary));
+    }
+
+    [Theory]
+    [InlineData("any", false)]
+    [InlineData("remote_only", false)]
+    [InlineData("local_only", true)]
+    public void A_standby_at_a_site_that_Patroni_excludes_does_not_satisfy_strict_mode(string sites, bool isBlocked)
+    {
+        DeploymentState state = new SampleDeployment
+        {
+            Config = $""" "synchronous_mode_strict": true, "synchronous_cross_site": "{sites}" """,
+        };
+
+        var found = new SiteFailover("B", [], "etcd-2", [], [], true, null)
+            .With(state, Successor(state), state.Servers);
+
+        Assert.Equal(isBlocked, found.MayBlockCommits);
+    }
+
     private static FailoverCandidate Successor(DeploymentState state) =>
         FailoverCandidate.Among(state, [state.Servers.Single(server => server.Name == B)])!;
 

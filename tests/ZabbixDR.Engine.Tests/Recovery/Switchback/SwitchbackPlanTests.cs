@@ -64,6 +64,17 @@ public sealed class SwitchbackPlanTests
         Assert.Equal("patronictl edit-config -s synchronous_node_count=null", mode.RevertCommand());
     }
 
+    [Fact]
+    public void A_restriction_to_one_site_is_lifted_for_the_switchover()
+    {
+        var cluster = Cluster(Member("a1")) with { SynchronousMode = PatroniSynchronousMode.On };
+
+        var mode = TemporarySyncMode.For(cluster, new JsonObject { ["synchronous_cross_site"] = "local_only" });
+
+        Assert.Equal("""{"synchronous_node_count":1,"synchronous_cross_site":"any"}""", mode.Patch);
+        Assert.EndsWith("synchronous_cross_site=\"local_only\"", mode.RevertCommand(), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(PatroniSynchronousMode.On, "a1 b2", false)]
     [InlineData(PatroniSynchronousMode.Quorum, "a1", false)]
