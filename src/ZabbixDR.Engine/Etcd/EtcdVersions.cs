@@ -38,6 +38,10 @@ internal static class EtcdVersions
     public static Version? Minor(string? text) =>
         Version.TryParse(string.Join('.', (text ?? "").Split('.').Take(2)), out var version) ? version : null;
 
+    /// <summary>The first version that no rule can evaluate; null if there is none.</summary>
+    public static string? Unreadable(IEnumerable<string> versions) =>
+        versions.FirstOrDefault(one => Parse(one) is null);
+
     private static (int, int, int)? Parse(string? text) =>
         Version.TryParse(text?.Split('-', '+')[0], out var number) ? (number.Major, number.Minor, number.Build) : null;
 }

@@ -26,6 +26,16 @@ public sealed class EtcdVersionsTests
         Assert.Equal(remedies, string.Concat(warnings.Select(check => check.Remediation)));
     }
 
+    [Theory]
+    [InlineData("custom", "4.1.1")]
+    [InlineData("3.6.9", "custom")]
+    public void A_version_that_cannot_be_read_does_not_count_as_fixed(string etcd, string patroni) =>
+        Assert.Equal(CheckStatus.Error, Assert.Single(EtcdVersionsFit.Evaluate([etcd], [patroni])).Status);
+
+    [Fact]
+    public void A_version_that_cannot_be_read_does_not_count_as_ready_for_the_upgrade() =>
+        Assert.Equal(CheckStatus.Error, EtcdUpgrade.Evaluate(["3.5.30", "custom"]).Status);
+
     [Fact]
     public void The_permission_that_etcd_reports_for_root_since_3_6_is_no_change()
     {

@@ -80,8 +80,20 @@ public sealed class StorageVerdictTests
     [InlineData("pgBackRest 2.58.0", CheckStatus.Pass)]
     [InlineData("pgBackRest 2.59.0", CheckStatus.Warn)]
     [InlineData("pgBackRest 2.60.0dev", CheckStatus.Warn)]
+    [InlineData("pgBackRest 2.60.1", CheckStatus.Warn)]
+    [InlineData("pgBackRest 2.60.2", CheckStatus.Pass)]
+    [InlineData("pgBackRest 2.61.0dev", CheckStatus.Warn)]
+    [InlineData("pgBackRest 2.61.0", CheckStatus.Pass)]
+    [InlineData("pgBackRest 2.62.0dev", CheckStatus.Pass)]
+    [InlineData("pgBackRest", CheckStatus.Error)]
     public void A_pgBackRest_that_stops_at_the_first_error_is_named(string said, CheckStatus status) =>
         Assert.Equal(status, AsynchronousArchiving.EvaluateVersion(A, said).Status);
+
+    [Fact]
+    public void The_remedy_for_such_a_pgBackRest_is_the_version_with_the_fix() => Assert.StartsWith(
+        "Upgrade pgBackRest to 2.60.2 or later",
+        AsynchronousArchiving.EvaluateVersion(A, "pgBackRest 2.59.3").Remediation,
+        StringComparison.Ordinal);
 
     [Fact]
     public void The_months_of_a_new_primary_as_a_standby_do_not_lower_the_rate_of_WAL()

@@ -30,6 +30,6 @@ internal sealed class EtcdUpgrade : StateCheck
         var actual = string.Join(", ", versions);
         return LearnerPromotions.Finding(versions) is { } finding
             ? Verdict.Warn(null, Expected, actual, finding, LearnerPromotions.Remedy)
-            : Verdict.Pass(null, Expected, actual);
+            : EtcdVersionsFit.Unreadable(versions) ?? Verdict.Pass(null, Expected, actual);
     }
 }

@@ -39,6 +39,11 @@ internal sealed class EtcdVersionsFit : StateCheck
         ];
         var warnings = faults.Where(fault => fault.Finding is not null)
             .Select(fault => Verdict.Warn(null, Expected, actual, fault.Finding!, fault.Remedy));
-        return [.. warnings.DefaultIfEmpty(Verdict.Pass(null, Expected, actual))];
+        return [.. warnings.DefaultIfEmpty(Unreadable([.. etcd, .. patroni]) ?? Verdict.Pass(null, Expected, actual))];
     }
+
+    /// <summary>An error if a version is not a release number; else null.</summary>
+    internal static DrCheck? Unreadable(IEnumerable<string> versions) => EtcdVersions.Unreadable(versions) is { } text
+        ? Verdict.Unknown(null, $"the version {text} is not a release number", "Install a released version.")
+        : null;
 }

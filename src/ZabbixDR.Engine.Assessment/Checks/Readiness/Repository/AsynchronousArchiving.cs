@@ -15,6 +15,10 @@ internal sealed class AsynchronousArchiving : NodeCheck<ArchivePush>
 
     // Its asynchronous process exits at the first error (cmdArchivePushAsync in push.c).
     private static readonly Version s_firstThatStops = new(2, 59);
+    private static readonly Version s_fixed = new(2, 60, 2);
+
+    // The fix came while 2.61.0 was in development, so only some builds of that name have it.
+    private static readonly Version s_lastDevelopmentThatStops = new(2, 61, 0);
 
     public override string Id => "repository.archive-async";
 
@@ -68,14 +72,22 @@ internal sealed class AsynchronousArchiving : NodeCheck<ArchivePush>
     internal static DrCheck EvaluateVersion(string node, string said)
     {
         var number = string.Concat(said.Split(' ')[^1].TakeWhile(sign => sign is '.' or (>= '0' and <= '9')));
-        return Version.TryParse(number, out var version) && version < s_firstThatStops
+        if (!Version.TryParse(number, out var version))
+        {
+            return Verdict.Unknown(node, $"pgBackRest prints no version: {said}", $"Run on {node}: pgbackrest version");
+        }
+
+        var isFixed = said.EndsWith("dev", StringComparison.Ordinal)
+            ? version > s_lastDevelopmentThatStops
+            : version >= s_fixed;
+        return version < s_firstThatStops || isFixed
             ? Verdict.Pass(node, Expected, Expected)
             : Verdict.Warn(
                 node,
-                $"pgBackRest before {s_firstThatStops}",
+                $"pgBackRest before {s_firstThatStops}, or {s_fixed} or later",
                 said,
                 $"{said} stops at the first segment that a repository refuses, so the others get no later WAL",
-                "Remove the failing repository from the topology, and run Install-PgBackRestConfiguration.");
+                $"Upgrade pgBackRest to {s_fixed} or later, the same version on all nodes.");
     }
 
     protected override IReadOnlyList<INode> Nodes(CheckContext context) => context.Servers;
