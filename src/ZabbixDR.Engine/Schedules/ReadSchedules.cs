@@ -98,6 +98,7 @@ public static class ReadSchedules
         }
 
         var missing = installed is null ? null : JobFiles.Missing(installed);
+        var tooOld = installed is null ? null : JobPowerShell.TooOld(installed);
         var lacksHome = timers is SystemdTimers && installed?.User == "root"
             && files[0].Found?.Contains("\nHOME=", StringComparison.Ordinal) is false;
         var found = host.Jobs.Where(time => files.Exists(file => file.Job == time.Job && file.Found is not null));
@@ -120,12 +121,15 @@ public static class ReadSchedules
 
             run = state?.Correct(run) ?? run;
             List<string> lacking = state is { IsActive: true } ? [.. missing?[time.Job] ?? []] : [];
+            var reason = lacking.Count > 0 ? $"the job cannot run without {string.Join(", ", lacking)}" : tooOld;
+            var isBroken = reason is not null && state is { IsActive: true };
             return new DrSchedule
             {
                 Node = node.Name,
                 Job = time.Job,
                 Schedule = time.Time,
-                State = lacking.Count > 0 ? DrScheduleState.Broken : StateOf(own, state),
+                State = isBroken ? DrScheduleState.Broken : StateOf(own, state),
+                BrokenReason = isBroken ? reason : null,
                 MissingFiles = lacking,
                 LacksHome = lacksHome && state is not null,
                 Unit = timers.Unit(time.Job),

@@ -20,6 +20,9 @@ public sealed record DrSchedule
     /// <summary>Whether it is installed as it should be.</summary>
     public required DrScheduleState State { get; init; }
 
+    /// <summary>Why a job in the state Broken cannot run; otherwise null.</summary>
+    public string? BrokenReason { get; init; }
+
     /// <summary>The files that a job in the state Broken lacks.</summary>
     public IReadOnlyList<string> MissingFiles
     {

@@ -21,6 +21,9 @@ public enum DrScheduleState
     /// </summary>
     Outdated,
 
-    /// <summary>It cannot run: PowerShell, the module, the topology file or a file of a secret is missing.</summary>
+    /// <summary>
+    /// It cannot run: PowerShell, the module, the topology file or a file of a secret is missing, or its PowerShell is
+    /// too old for its module.
+    /// </summary>
     Broken,
 }

@@ -12,7 +12,8 @@ namespace ZabbixDR.Commands.Schedules;
 /// Stopped (the timer does not run, or does not start with the host) or Outdated (an earlier version of the module or
 /// of the topology installed it). Install-DrSchedule corrects all of them.</para>
 /// <para>A job is Broken if PowerShell, the module, the topology file, or a key or secret that this file names is not
-/// where the job expects it. MissingFiles names them. Install-DrSchedule makes the job use the files of your
+/// where the job expects it. MissingFiles names them. It is also Broken if its PowerShell is too old for its module.
+/// BrokenReason says which is the case. Install-DrSchedule makes the job use the PowerShell and the files of your
 /// session.</para>
 /// <para>On a replica, the jobs of pgBackRest end as Skipped. Message is the reason for a failure. The whole output of
 /// the last run is on the host, in /var/lib/zabbixdr/schedule, and in the journal of Unit.</para>

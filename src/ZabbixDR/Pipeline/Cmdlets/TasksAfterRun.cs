@@ -71,10 +71,10 @@ internal static class TasksAfterRun
                 await foreach (var outcome in here)
                 {
                     var jobs = (outcome.Value ?? []).SelectMany(host => host.Jobs)
-                        .Where(job => job.MissingFiles.Count > 0);
-                    foreach (var same in jobs.GroupBy(job => string.Join(", ", job.MissingFiles), job => job.Job))
+                        .Where(job => job.State == DrScheduleState.Broken);
+                    foreach (var same in jobs.GroupBy(job => job.BrokenReason, job => job.Job))
                     {
-                        yield return $"The scheduled jobs {string.Join(", ", same)} cannot run without {same.Key}. "
+                        yield return $"The scheduled jobs {string.Join(", ", same)} are broken: {same.Key}. "
                             + "Run Install-DrSchedule.";
                     }
                 }

@@ -49,11 +49,11 @@ public sealed class ScheduleChecksTests
     [Fact]
     public void A_job_that_lacks_a_file_fails_although_its_last_run_succeeded()
     {
-        var job = s_done with { State = DrScheduleState.Broken, MissingFiles = ["/root/dr/key"] };
+        var job = s_done with { State = DrScheduleState.Broken, BrokenReason = "the job lacks its key" };
 
         var check = Assert.Single(ScheduledJobRuns.Evaluate([job], unread: null, s_now));
 
-        Assert.Equal((CheckStatus.Fail, "the job cannot run without /root/dr/key"), (check.Status, check.Finding));
+        Assert.Equal((CheckStatus.Fail, "the job lacks its key"), (check.Status, check.Finding));
         Assert.StartsWith("Run Install-DrSchedule", check.Remediation, StringComparison.Ordinal);
     }
 

@@ -1,4 +1,7 @@
+using System.Reflection;
+using System.Reflection.Emit;
 using System.Xml.Linq;
+using ZabbixDR.Engine.Checks.Readiness.Schedules;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Schedules;
@@ -76,7 +79,46 @@ public sealed class TaskTimersTests : IAsyncLifetime
 
         File.Move($"{_file}.moved", _file);
         Assert.All(before, job => Assert.Equal((DrScheduleState.Broken, _file), (job.State, job.MissingFiles[0])));
+        Assert.All(before, job => Assert.Equal($"the job cannot run without {_file}", job.BrokenReason));
         Assert.Equal([DrScheduleState.Installed, DrScheduleState.Installed], after.Select(job => job.State));
+    }
+
+    [Theory]
+    [InlineData("7.5.0.500", "7.6", "the job's PowerShell 7.5 (PWSH) is too old for its module, which needs 7.6")]
+    [InlineData("7.6.0.500", "7.10", "the job's PowerShell 7.6 (PWSH) is too old for its module, which needs 7.10")]
+    [InlineData("7.6.0.500", "7.6", null)]
+    [InlineData("7.4.0.500", "7.4", null)]
+    public async Task A_job_whose_PowerShell_is_too_old_for_its_module_is_broken_until_it_is_installed_again(
+        string version, string needed, string? finding)
+    {
+        var folder = Directory.CreateTempSubdirectory("zabbixdr-pwsh");
+        var own = ModuleRun.OfThisSession(_deployment.Topology);
+        var other = own with { PowerShell = $"{folder}/link", Module = $"{folder}/ZabbixDR.psd1" };
+        var home = folder.CreateSubdirectory("7");
+        await File.WriteAllTextAsync($"{home}/pwsh", "");
+        File.CreateSymbolicLink(other.PowerShell, "7/pwsh");
+        await File.WriteAllTextAsync(other.Module, $"@{{\r\n    PowerShellVersion = '{needed}'\r\n}}");
+        var library = new PersistedAssemblyBuilder(
+            new AssemblyName($"System.Management.Automation, Version={version}"), typeof(object).Assembly);
+        library.DefineDynamicModule("library");
+        library.Save($"{home}/System.Management.Automation.dll");
+        await InstallAsync();
+        foreach (var script in Values(Readiness, "Arguments").Single().Split('"').Where(File.Exists))
+        {
+            var text = await File.ReadAllTextAsync(script);
+            await File.WriteAllTextAsync(script, text.Replace(own.In("@run@"), other.In("@run@")));
+        }
+
+        var (before, after) = ((await ReadAsync()).Jobs, await InstallAsync());
+
+        folder.Delete(recursive: true);
+        Assert.Equal([finding is not null], before.Select(job => job.State == DrScheduleState.Broken).Distinct());
+        Assert.Equal([DrScheduleState.Installed, DrScheduleState.Installed], after.Select(job => job.State));
+        if (finding is not null)
+        {
+            var check = Assert.Single(ScheduledJobRuns.Evaluate([before[0]], unread: null, DateTimeOffset.UtcNow));
+            Assert.Equal((CheckStatus.Fail, finding.Replace("PWSH", other.PowerShell)), (check.Status, check.Finding));
+        }
     }
 
     [Fact]

@@ -101,10 +101,9 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : Check<JobStates>
     {
         if (job is { State: DrScheduleState.Broken, Schedule: not null })
         {
-            const string Remedy = "Run Install-DrSchedule: the job then uses the module and the topology file of this "
-                + "session. If that warns of a missing file, put the file back.";
-            var finding = $"the job cannot run without {string.Join(", ", job.MissingFiles)}";
-            return Verdict.Fail(job.Node, Expected, "broken", finding, Remedy);
+            const string Remedy = "Run Install-DrSchedule: the job then uses the PowerShell, the module and the "
+                + "topology file of this session. If that warns of a missing file, put the file back.";
+            return Verdict.Fail(job.Node, Expected, "broken", job.BrokenReason!, Remedy);
         }
 
         var hasFailed = job.Job != DrScheduledJob.Readiness
