@@ -46,7 +46,7 @@ public static class TestConfigurationBackup
                 Status = ConfigurationArchiveFile.StatusOf(failure!),
                 Reason = failure!.Message,
             };
-            return backup with { Node = node, Sha256 = Convert.ToHexString(hash).ToLowerInvariant() };
+            return backup with { Node = node, Sha256 = Convert.ToHexStringLower(hash) };
         }
     }
 

@@ -11,7 +11,7 @@ internal static class KeyFile
     /// <summary>Writes a random key, as openssl rand -hex 32 does. It fails if the file exists.</summary>
     public static void Create(string path)
     {
-        var key = Convert.ToHexString(RandomNumberGenerator.GetBytes(Bytes)).ToLowerInvariant();
+        var key = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(Bytes));
         PrivateFolder.Create(Path.GetDirectoryName(path)!);
         WholeFile.Write(path, Encoding.ASCII.GetBytes($"{key}\n"), replace: false, Mode);
     }

@@ -106,13 +106,13 @@ internal static class ArchiveSeal
     }
 
     private static byte[] Line(byte[] proof) =>
-        Encoding.ASCII.GetBytes($"{Mark}{Convert.ToHexString(proof).ToLowerInvariant()}\n");
+        Encoding.ASCII.GetBytes($"{Mark}{Convert.ToHexStringLower(proof)}\n");
 
     // A key of its own: openssl takes it as an argument, which other users can see.
     private static byte[] ProofKey(Secret key)
     {
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"hmac:{key.Reveal()}"));
-        return Encoding.ASCII.GetBytes(Convert.ToHexString(hash).ToLowerInvariant());
+        return Encoding.ASCII.GetBytes(Convert.ToHexStringLower(hash));
     }
 
     private static Aes Cipher(Secret key, byte[] salt)

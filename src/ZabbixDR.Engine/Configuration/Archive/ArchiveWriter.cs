@@ -41,7 +41,7 @@ internal static class ArchiveWriter
             stream.Position = 0;
             var hash = await SHA256.HashDataAsync(stream, cancellation).ConfigureAwait(false);
             file.Commit();
-            return Convert.ToHexString(hash).ToLowerInvariant();
+            return Convert.ToHexStringLower(hash);
         }
     }
 

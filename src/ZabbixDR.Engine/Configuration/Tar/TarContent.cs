@@ -33,7 +33,7 @@ internal sealed class TarContent : Stream
     public async Task<string> Sha256Async(CancellationToken cancellation)
     {
         await CopyToAsync(Null, cancellation).ConfigureAwait(false);
-        return Convert.ToHexString(_hash.GetCurrentHash()).ToLowerInvariant();
+        return Convert.ToHexStringLower(_hash.GetCurrentHash());
     }
 
     /// <summary>Reads all of it. Meant for small files.</summary>

@@ -46,5 +46,5 @@ internal sealed class SnapshotHash : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _hash.Dispose();
 
-    private static string Hex(byte[] bytes) => Convert.ToHexString(bytes).ToLowerInvariant();
+    private static string Hex(byte[] bytes) => Convert.ToHexStringLower(bytes);
 }

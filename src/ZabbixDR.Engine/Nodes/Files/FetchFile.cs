@@ -76,7 +76,7 @@ internal static class FetchFile
     }
 
     private static async Task<string> Sha256Async(Stream content, CancellationToken cancellation) =>
-        Convert.ToHexString(await SHA256.HashDataAsync(content, cancellation).ConfigureAwait(false)).ToLowerInvariant();
+        Convert.ToHexStringLower(await SHA256.HashDataAsync(content, cancellation).ConfigureAwait(false));
 
     /// <error>The file to fetch does not exist on the node.</error>
     private static DrException CopyMissing(string node, string path) => DrException.Of(

@@ -41,7 +41,7 @@ internal static class DynamicConfiguration
     /// The digest of a normalized configuration, to show instead of the configuration, which may contain a secret.
     /// </summary>
     public static string Digest(string normal) =>
-        Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(normal))).ToLowerInvariant();
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(normal)));
 
     private static void Write(JsonElement element, Utf8JsonWriter writer)
     {

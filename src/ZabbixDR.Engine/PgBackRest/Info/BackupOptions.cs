@@ -38,7 +38,7 @@ internal static class BackupOptions
     public static string Checksum(IReadOnlyDictionary<string, string> options)
     {
         var lines = options.OrderBy(one => one.Key, StringComparer.Ordinal).Select(one => $"{one.Key}={one.Value}\n");
-        return Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(lines)))).ToLowerInvariant();
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(lines))));
     }
 
     private static string TextOf(JsonElement value) => PgBackRestText.Printable(value.ToString().ToLowerInvariant());

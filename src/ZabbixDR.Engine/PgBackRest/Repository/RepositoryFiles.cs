@@ -87,7 +87,7 @@ internal sealed record RepositoryFiles(INode Node, string? User, int Number, Sto
     {
         content.Position = 0;
         var hash = await SHA256.HashDataAsync(content, cancellation).ConfigureAwait(false);
-        var sum = Convert.ToHexString(hash).ToLowerInvariant();
+        var sum = Convert.ToHexStringLower(hash);
         var listed = await ListAllAsync(stanza, cancellation).ConfigureAwait(false);
         var folder = CopyFolder.Newest(stanza, listed);
         var hasInfo = listed.Where(folder.Contains).Any(IsInfo);

@@ -66,7 +66,7 @@ internal sealed class SegmentFiles(string archive)
     private RepositoryFile FileOf(long folder, Entry[] entries, long index)
     {
         var entry = entries[index];
-        var sum = Convert.ToHexString(entry.Sum).ToLowerInvariant();
+        var sum = Convert.ToHexStringLower(entry.Sum);
         var path = $"{archive}/{folder:X16}/{folder:X16}{index:X8}-{sum}{entry.Extension}";
         return new(path, entry.Size, DateTimeOffset.FromUnixTimeSeconds(entry.Time));
     }

@@ -36,7 +36,7 @@ internal sealed record SnapshotToRestore(string Path, long Size, string Sha256, 
         await using (stream.ConfigureAwait(false))
         {
             var hash = await SHA256.HashDataAsync(stream, cancellation).ConfigureAwait(false);
-            var file = new SnapshotToRestore(path, check.Size, Convert.ToHexString(hash).ToLowerInvariant(), isValid);
+            var file = new SnapshotToRestore(path, check.Size, Convert.ToHexStringLower(hash), isValid);
             return (file with { Users = check.AuthEnabled is true ? content.Users : null }, check);
         }
     }

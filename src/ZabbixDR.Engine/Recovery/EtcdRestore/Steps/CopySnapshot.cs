@@ -47,7 +47,7 @@ internal sealed record CopySnapshot : CopyToMember
         {
             // The file may have been replaced, or the run may be resumed on a machine with another file of this name.
             var hash = await SHA256.HashDataAsync(content, cancellation).ConfigureAwait(false);
-            var digest = Convert.ToHexString(hash).ToLowerInvariant();
+            var digest = Convert.ToHexStringLower(hash);
             if (digest != Sha256)
             {
                 throw SnapshotNotHere($"its SHA-256 is {digest}, and the plan's is {Sha256}", null);

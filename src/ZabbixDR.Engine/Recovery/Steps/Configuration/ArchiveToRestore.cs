@@ -82,6 +82,6 @@ internal sealed record ArchiveToRestore(string Path, string Sha256)
             var hash = await SHA256.HashDataAsync(file, cancellation).ConfigureAwait(false);
             var reader = await ArchiveReader.OpenAsync(deployment.Configuration, file, path, null, cancellation)
                 .ConfigureAwait(false);
-            return (reader, Convert.ToHexString(hash).ToLowerInvariant());
+            return (reader, Convert.ToHexStringLower(hash));
         });
 }
