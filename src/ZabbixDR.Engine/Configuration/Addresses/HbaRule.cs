@@ -13,18 +13,18 @@ internal sealed partial class HbaRule
 
     private readonly string _line;
     private readonly Match _match;
-    private readonly byte[] _network;
-    private readonly int _prefix;
+    private readonly IPNetwork _network;
 
-    private HbaRule(string line, Match match, IPAddress network, int prefix) =>
-        (_line, _match, _network, _prefix) = (line, match, network.GetAddressBytes(), prefix);
+    private HbaRule(string line, Match match, IPNetwork network) => (_line, _match, _network) = (line, match, network);
 
     /// <summary>The rule without its options, which may have a password.</summary>
     public string Text => string.Join(' ', Field("type"), Field("database"), Field("user"), Field("source"), Method);
 
-    public bool IsForOneHost => _prefix == _network.Length * 8;
+    public bool IsForOneHost => _network.PrefixLength == AddressBits;
 
     public bool Rejects => Method == "reject";
+
+    private int AddressBits => _network.BaseAddress.GetAddressBytes().Length * 8;
 
     private string Method => Field("method");
 
@@ -37,7 +37,7 @@ internal sealed partial class HbaRule
         var prefix = int.TryParse(match.Groups["prefix"].Value, out var bits) ? bits : mask;
         return HostAddresses.IpOf(match.Groups["address"].Value) is { } network
             && prefix <= network.GetAddressBytes().Length * 8
-            ? new HbaRule(line, match, network, prefix.Value)
+            ? new HbaRule(line, match, new IPNetwork(network, prefix.Value))
             : null;
     }
 
@@ -52,10 +52,9 @@ internal sealed partial class HbaRule
         return [.. string.Join('\n', files).Split('\n').Select(line => In(line)?.Text).OfType<string>()];
     }
 
-    // System.Net.IPNetwork of .NET 8 refuses a network with host bits, such as 10.0.0.5/24. PostgreSQL accepts it.
-    public bool Contains(string address) => HostAddresses.IpOf(address)?.GetAddressBytes() is { } bytes
-        && bytes.Length == _network.Length
-        && Enumerable.Range(0, _prefix).All(bit => ((bytes[bit / 8] ^ _network[bit / 8]) & (128 >> (bit % 8))) == 0);
+    // IPNetwork also matches an IPv4 address that is written as IPv6. PostgreSQL does not.
+    public bool Contains(string address) => HostAddresses.IpOf(address) is { } ip
+        && ip.AddressFamily == _network.BaseAddress.AddressFamily && _network.Contains(ip);
 
     /// <summary>Whether it treats all logins of another rule in the same way, apart from the address.</summary>
     public bool Covers(HbaRule other)
@@ -74,7 +73,7 @@ internal sealed partial class HbaRule
     public string For(string address)
     {
         var source = _match.Groups["source"];
-        return $"{_line[..source.Index]}{address}/{_network.Length * 8}{_line[(source.Index + source.Length)..]}";
+        return $"{_line[..source.Index]}{address}/{AddressBits}{_line[(source.Index + source.Length)..]}";
     }
 
     private string Field(string name) => _match.Groups[name].Value;
