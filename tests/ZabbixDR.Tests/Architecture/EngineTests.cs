@@ -87,7 +87,9 @@ public sealed class EngineTests
     [Fact]
     public void One_type_reaches_the_private_members_of_the_SSH_library()
     {
-        var reflecting = Staged.Engine.References.Where(use => use.To.Name == "BindingFlags").Select(use => use.From);
+        // The code that System.Text.Json generates looks up the members of our own records.
+        var reflecting = Staged.Engine.References.Where(use => use.To.Name == "BindingFlags").Select(use => use.From)
+            .Where(type => type.BaseType?.Name != "JsonSerializerContext");
 
         Assert.Equal(["SshNetInternals"], reflecting.Union(Staged.Engine.Accessors).Select(type => type.Name));
     }

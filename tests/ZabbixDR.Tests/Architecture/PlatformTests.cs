@@ -18,7 +18,7 @@ public sealed class PlatformTests
         "ScriptedArchive", "ScriptedBackups", "ScriptedName", "SnapshotRetention", "SshConfigReader", "SshKeygen",
         "SshRoute", "SshTokens", "StateFiles", "TaskTimers", "TestConfigurationBackup", "ThisMachine",
         "TopologyBuilder", "TopologyChanges", "TopologyReader", "TopologyText", "VerdictHook", "WholeFile",
-        "WindowsShell", "YamlWriter", "JobFiles", "DraftKeys", "KeyFile", "KeepDaysRecord",
+        "WindowsShell", "YamlWriter", "JobFiles", "DraftKeys", "KeyFile", "KeepDaysRecord", "JobPowerShell",
     ];
 
     [Fact]
