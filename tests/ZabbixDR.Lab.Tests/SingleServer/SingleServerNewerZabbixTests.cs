@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace ZabbixDR.Lab.Tests;
 
-/// <summary>The data is that of a real Zabbix 6.0, and the host gets the packages of 7.0.</summary>
+/// <summary>The data is that of a real Zabbix 6.0, and the host gets the lab's newer packages.</summary>
 [Trait("Category", "Campaign")]
 public sealed class SingleServerNewerZabbixTests(LabFixture fixture) : SingleServerRebuildChain(fixture)
 {
@@ -21,11 +21,12 @@ public sealed class SingleServerNewerZabbixTests(LabFixture fixture) : SingleSer
 
         var runs = Run("Restore-DrCluster -UpgradeSchema");
 
-        Assert.Contains(plan.Observed, fact => fact.Value.Contains("from 6.0 to 7.0", StringComparison.Ordinal));
-        Assert.Contains(runs.Warnings, text => text.Contains("from 6.0 to 7.0", StringComparison.Ordinal));
+        var upgrade = $"from 6.0 to {ZabbixReleases.New}";
+        Assert.Contains(plan.Observed, fact => fact.Value.Contains(upgrade, StringComparison.Ordinal));
+        Assert.Contains(runs.Warnings, text => text.Contains(upgrade, StringComparison.Ordinal));
         var kept = Assert.Single(Run(Kept).As<PgBackRestBackup>());
         Assert.Contains(runs.As<DrRun>()[^1].ToDo, task => task.Contains(kept.Label, StringComparison.Ordinal));
-        await RequireValueAsync("7000000");
+        await RequireValueAsync($"{ZabbixReleases.NewSchema}");
         Run("1..2 | ForEach-Object { Invoke-PgBackRestBackup Full }");
 
         Run($"{Kept} | Restore-PgPointInTime -LeaveZabbixStopped");
@@ -54,7 +55,7 @@ public sealed class SingleServerNewerZabbixTests(LabFixture fixture) : SingleSer
         await RequireStoppedAfterRebootAsync();
         var advice = Assert.Single(run.ToDo, task => task.Contains("systemctl", StringComparison.Ordinal));
         await ShellAsync(advice[advice.IndexOf("systemctl", StringComparison.Ordinal)..]);
-        await RequireValueAsync("7000000");
+        await RequireValueAsync($"{ZabbixReleases.NewSchema}");
     }
 
     [Fact]

@@ -4,7 +4,7 @@ namespace ZabbixDR.Lab.Tests;
 public sealed class ZabbixUpgradeAdviceTests(LabFixture fixture) : SingleServerChain(fixture)
 {
     private const string Settings = "/etc/zabbix/zabbix_server.conf";
-    private const string Newer = "has version 7.0";
+    private static string Newer => $"has version {ZabbixReleases.New}";
 
     private ZabbixReleases Releases => new(Lab);
 
@@ -37,7 +37,7 @@ public sealed class ZabbixUpgradeAdviceTests(LabFixture fixture) : SingleServerC
         await ScenarioAsync("Everything runs");
 
         await InstallAsync(ZabbixReleases.Old);
-        await DecisionAsync("has version 6.0", "Install Zabbix 7.0");
+        await DecisionAsync("has version 6.0", $"Install Zabbix {ZabbixReleases.New}");
         await InstallAsync(ZabbixReleases.New);
         await FollowNextAsync();
     }

@@ -160,11 +160,13 @@ internal sealed class RootTree(Generation generation, string tree, CancellationT
         foreach (var package in OwnPackages()) File.Copy(package, Path.Combine(folder, Path.GetFileName(package)));
         const string Install = "apt-get -y -q --no-install-recommends --allow-downgrades install /own/*.deb";
         await LoggedAsync("own-packages", InTree("sh", "-ec", Install));
+        File.Copy(LabHome.Description("releases/link-layout.sh"), Path.Combine(folder, "link-layout.sh"));
+        await LoggedAsync("link-layout", InTree("sh", "/own/link-layout.sh"));
         await Files.RemoveAsync(folder, cancellation);
     }
 
     /// <summary>The packages that replace Debian's, such as a release that Debian does not have yet.</summary>
-    private static string[] OwnPackages() =>
+    public static string[] OwnPackages() =>
         Environment.GetEnvironmentVariable("ZABBIXDR_LAB_PACKAGES") is { Length: > 0 } folder
             ? [.. Directory.EnumerateFiles(folder, "*.deb").Order(StringComparer.Ordinal)]
             : [];

@@ -30,6 +30,23 @@ internal static class ZabbixDatabase
         await lab.ExecCheckedAsync(first, load, TimeSpan.FromMinutes(5), null, cancellation);
 
         // The shortest that Zabbix takes: a test of its failover should not wait for a minute.
-        await lab.QueryAsync(first, "zabbix", "update config set ha_failover_delay = '10s'", cancellation);
+        await lab.QueryAsync(first, "zabbix", SetFailoverDelay("10s"), cancellation);
+
+        // From Zabbix 8.0 on, a new trapper item takes values only from the addresses in this macro.
+        await lab.QueryAsync(
+            first,
+            "zabbix",
+            "update globalmacro set value = value || ',10.0.0.0/8' where macro = '{$TRAPPER.ALLOWED_HOSTS}'",
+            cancellation);
     }
+
+    /// <summary>The setting is a column of table config, and a row of table settings since Zabbix 7.4.</summary>
+    public static string SetFailoverDelay(string delay) =>
+        $"""
+        DO $$ BEGIN
+            UPDATE settings SET value_str = '{delay}' WHERE name = 'ha_failover_delay';
+        EXCEPTION WHEN undefined_table THEN
+            UPDATE config SET ha_failover_delay = '{delay}';
+        END $$
+        """;
 }

@@ -28,8 +28,7 @@ internal sealed record ChaosSetting(string Name, Func<TwoSiteLab, Task> ApplyAsy
             lab.ExecCheckedAsync(
                 host.Name, "sed", "-i", "s/^process-max=.*/process-max=1/", "/etc/pgbackrest/pgbackrest.conf")))),
         new("Zabbix ha_set_failover_delay=20s", lab =>
-            lab.QueryAsync(Primary(lab), "zabbix", $"UPDATE {lab.Plan.Generation.ZabbixSchema}.config "
-                + "SET ha_failover_delay = '20s'")),
+            lab.QueryAsync(Primary(lab), "zabbix", ZabbixDatabase.SetFailoverDelay("20s"))),
         new("etcd pre-vote=false at site A", lab => lab.ExecCheckedAsync(MemberAtSiteA(lab).Name, "sh", "-ec", """
             case $0 in *.yml) echo 'pre-vote: false' ;; *) echo ETCD_PRE_VOTE=false ;; esac >>"$0"
             systemctl restart etcd

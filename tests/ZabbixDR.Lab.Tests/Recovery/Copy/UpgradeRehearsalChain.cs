@@ -24,7 +24,7 @@ public abstract class UpgradeRehearsalChain(LabFixture fixture) : RecoveryChain(
         await QueryAsync("DROP VIEW inventory");
         var good = Assert.Single(Run($"{drill} -ZabbixProgram {program}").As<PgRestoreDrill>());
         Assert.EndsWith("runs and stores values", good.Checks[^1].Finding, StringComparison.Ordinal);
-        Assert.Equal((6000000, 7000000), (good.Zabbix!.SchemaBefore, good.Zabbix.SchemaAfter));
+        Assert.Equal((6000000, ZabbixReleases.NewSchema), (good.Zabbix!.SchemaBefore, good.Zabbix.SchemaAfter));
         Assert.True(good.Zabbix is { UpgradeDuration.Ticks: > 0, WalWritten: > 1 << 20, DatabaseGrowth: > 0 });
 
         Assert.Equal("6000000", await QueryAsync("SELECT mandatory FROM dbversion"));

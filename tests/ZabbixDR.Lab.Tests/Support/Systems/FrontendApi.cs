@@ -11,11 +11,13 @@ internal sealed class FrontendApi(TwoSiteLab lab)
     // A user needs a password that is hard to guess.
     public const string Password = "Rack-7-of-Vienna";
 
-    // Zabbix 6.0 takes the token only in the body. The parameters may be longer than an argument can be.
+    // Zabbix 6.0 takes the token only in the body, and 7.2 only in a header. The parameters may be longer than an
+    // argument can be.
     private const string Script =
         """
         ask() {
-            curl -sk --fail -H 'Content-Type: application/json-rpc' "https://$address/api_jsonrpc.php" --data-binary @-
+            curl -sk --fail -H 'Content-Type: application/json-rpc' "https://$address/api_jsonrpc.php" \
+                --data-binary @- "$@"
         }
         address=$1 calls=$(cat)
         login=$(printf '{"jsonrpc":"2.0","id":1,"method":"user.login","params":%s}' "$2")
@@ -23,7 +25,11 @@ internal sealed class FrontendApi(TwoSiteLab lab)
             sleep 0.5
         done
         token=${token##*\"}
-        printf %s "$calls" | sed "s/\"auth\":null/\"auth\":\"$token\"/g" | ask
+        if grep -qs "'ZABBIX_API_VERSION',.*'6" /usr/share/zabbix/include/defines.inc.php; then
+            printf %s "$calls" | sed "s/\"auth\":null/\"auth\":\"$token\"/g" | ask
+        else
+            printf %s "$calls" | sed 's/,"auth":null//g' | ask -H "Authorization: Bearer $token"
+        fi
         """;
 
     // The button "Delete" in the list of templates unlinks and deletes in one transaction. The API has no such method.
