@@ -42,7 +42,8 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
         CancellationToken cancellation)
     {
         var wanted = $"({MayMatch("resourcename", names)}) AND ({MayMatch("username", users)}) "
-            + $"OR resourcetype = {ZabbixAuditResource.LldRule:D} AND action = 1 OR {ServerDeletions}";
+            + $"OR resourcetype IN ({ZabbixAuditResource.LldRule:D}, {ZabbixAuditResource.LldRulePrototype:D}) "
+            + $"AND action = 1 OR {ServerDeletions}";
         return ReadAsync($"{Between(first, last)} AND ({wanted})", "NULL", cancellation);
     }
 

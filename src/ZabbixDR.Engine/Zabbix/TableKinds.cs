@@ -53,7 +53,8 @@ internal static partial class TableKinds
 
     /// <summary>Whether Zabbix updates its rows by itself. describe-schema.sql has the columns.</summary>
     public static bool HasState(string table) => table is "triggers" or "hosts" or "interface" or "users" or "token"
-        or "services" or "report" or "drules" or "httptest" or "config" or "settings" or "host_inventory";
+        or "services" or "report" or "drules" or "httptest" or "config" or "settings" or "host_inventory"
+        or "media_type_oauth";
 
     /// <summary>Whether it has history or trends.</summary>
     public static bool HasValues(string table) => table is "history" or "history_uint" or "history_str"
@@ -68,8 +69,13 @@ internal static partial class TableKinds
             or "host_proxy" or "cep_window" or "cep_window_event" or "dpop_jti_cache";
 
     /// <summary>Whether Zabbix deletes its rows by itself, sooner or later. Values are not counted.</summary>
-    public static bool Expires(string table) => IsTransient(table)
-        || table is "events" or "auditlog" or "service_alarms" or "autoreg_host" or "proxy_dhistory";
+    public static bool Expires(string table) => IsTransient(table) || IsRenewedByDiscovery(table)
+        || table is "events" or "auditlog" or "service_alarms" or "autoreg_host" or "proxy_dhistory"
+            or "hgset" or "hgset_group" or "ugset" or "ugset_group" or "permission" or "profiles" or "dhosts"
+            or "dservices";
+
+    /// <summary>Whether low-level discovery replaces its rows though nobody has changed anything.</summary>
+    public static bool IsRenewedByDiscovery(string table) => table is "item_template_cache" or "lld_macro_export";
 
     /// <summary>Whether its rows go with those of a table that expires.</summary>
     public static bool IsDependent(string table) => IsOfTask(table)
@@ -77,7 +83,7 @@ internal static partial class TableKinds
 
     private static bool IsOfTask(string table) => table.StartsWith("task_", StringComparison.Ordinal);
 
-    [GeneratedRegex(Recorded + "|_discovery$|^(profiles|dhosts)$")]
+    [GeneratedRegex(Recorded + "|_discovery$")]
     private static partial Regex NotedName();
 
     [GeneratedRegex(Unsearched)]

@@ -142,4 +142,10 @@ public enum ZabbixAuditResource
 
     /// <summary>A proxy group.</summary>
     ProxyGroup = 55,
+
+    /// <summary>A prototype of a low-level discovery rule.</summary>
+    LldRulePrototype = 56,
+
+    /// <summary>A user's mobile device.</summary>
+    Device = 57,
 }

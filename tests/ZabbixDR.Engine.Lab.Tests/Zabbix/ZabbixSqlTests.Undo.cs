@@ -20,6 +20,43 @@ public sealed partial class ZabbixSqlTests
         Assert.Equal("t", await postgres.QueryAsync(server.Database, EmbeddedText.Read("unique-rules.sql") + Each));
     }
 
+    // Rule 500 has the rule prototype 501. Discovery has made the rule 510 of it, which has found an item and a host.
+    [Theory]
+    [InlineData("7.4")]
+    [InlineData("8.0")]
+    public async Task A_discovered_rule_comes_back_with_its_prototypes_and_with_what_they_have_discovered(
+        string version)
+    {
+        const string Nested = """
+            INSERT INTO items (itemid, hostid, flags, key_, value_type) VALUES (500, 11, 1, 'databases', 4),
+                (501, 11, 3, 'spaces[{#DB}]', 4), (502, 11, 2, 'size[{#DB},{#TS}]', 3), (510, 11, 5, 'spaces[b]', 4),
+                (511, 11, 6, 'size[b,{#TS}]', 3), (512, 11, 4, 'size[b,x]', 3);
+            INSERT INTO item_discovery (itemdiscoveryid, itemid, parent_itemid, lldruleid) VALUES (501, 501, NULL, 500),
+                (502, 502, NULL, 501), (510, 510, 501, NULL), (511, 511, 502, 510), (512, 512, 511, NULL);
+            INSERT INTO hosts (hostid, flags, host, name)
+            VALUES (50, 2, '{#DB}-{#TS}', '{#DB}-{#TS}'), (51, 6, 'b-{#TS}', 'b-{#TS}'), (52, 4, 'b-x', 'b-x');
+            INSERT INTO host_discovery (hostid, parent_hostid, lldruleid)
+            VALUES (50, NULL, 501), (51, 50, 510), (52, 51, NULL);
+            INSERT INTO lld_macro_export VALUES (1, 510, '{#DB}', 'b');
+            INSERT INTO history_uint VALUES (512, 1700000000, 42, 0);
+            """;
+        const string Caches = """
+            INSERT INTO host_template_cache SELECT hostid, hostid FROM hosts WHERE hostid >= 50;
+            INSERT INTO item_template_cache SELECT itemid, hostid FROM items WHERE itemid >= 500 AND flags & 1 = 0
+            """;
+        const string Deletion = """
+            DELETE FROM hosts WHERE hostid = 52; DELETE FROM hosts WHERE hostid = 51;
+            DELETE FROM item_discovery WHERE lldruleid = 510; DELETE FROM items WHERE itemid >= 510
+            """;
+        var change = await SampleChange.MakeAsync(
+            postgres, version, Deletion, Nested + (version == "8.0" ? Caches : ""));
+        await change.QueryAsync("DELETE FROM history_uint WHERE itemid = 512");
+
+        await change.UndoAsync();
+
+        Assert.Equal(change.Before, await change.DumpAsync());
+    }
+
     [Fact]
     public async Task An_equal_tag_is_back_already_and_a_namesake_with_another_expression_is_no_duplicate()
     {

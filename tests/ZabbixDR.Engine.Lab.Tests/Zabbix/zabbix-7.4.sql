@@ -11,6 +11,9 @@ DROP TABLE config;
 
 ALTER TABLE host_discovery RENAME parent_itemid TO lldruleid;
 ALTER TABLE item_discovery ADD lldruleid bigint REFERENCES items, ALTER parent_itemid DROP NOT NULL;
+CREATE TABLE lld_macro_export (
+    lld_macro_exportid bigint PRIMARY KEY, itemid bigint NOT NULL REFERENCES items ON DELETE CASCADE,
+    lld_macro varchar(255) NOT NULL DEFAULT '', value text NOT NULL DEFAULT '');
 ALTER TABLE sysmaps_links ADD indicator_type int NOT NULL DEFAULT 0, ADD itemid bigint REFERENCES items;
 CREATE TABLE sysmap_link_threshold (
     linkthresholdid bigint PRIMARY KEY, linkid bigint NOT NULL REFERENCES sysmaps_links ON DELETE CASCADE,

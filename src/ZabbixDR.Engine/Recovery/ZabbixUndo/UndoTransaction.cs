@@ -131,10 +131,11 @@ internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema 
         {
             case { Old: 0, Inserted: 0 } when change.MayBeOfValues:
                 return new UndoResult { IsWithoutConfiguration = true };
+            case { Old: 0, Inserted: 0 } when isAlone:
+                throw ChangeErrors.ChangeWithoutConfiguration(change);
             case { Old: 0, Inserted: 0 }:
-                return isAlone
-                    ? throw ChangeErrors.ChangeWithoutConfiguration(change)
-                    : new UndoResult().With(ChangeErrors.LeftOut(change));
+                LeftOutChanges.RequireNoLoss(change.Xid, change.Entries);
+                return new UndoResult().With(ChangeErrors.LeftOut(change));
 
             // An update may only insert rows, such as a tag. Only the audit log tells it from a creation.
             case { Old: 0 } when change.Entries.Count == 0:

@@ -118,7 +118,8 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
 
     /// <summary>
     /// With -Name or -User, returns the change of an LLD rule together with the later deletions by discovery whose
-    /// names fit its item or host prototypes, on any host. Either of them may match. Implies -All.
+    /// names fit its item or host prototypes, on any host. Either of them may match. The change of a rule prototype
+    /// also comes with Zabbix's changes of the discovered rules. Implies -All.
     /// </summary>
     [Parameter]
     public SwitchParameter IncludeDiscovery { get; set; }

@@ -66,7 +66,8 @@ internal sealed class AuditSearch(
         var changed = filter.ByChanges(ZabbixHousekeeper.Mark(all, _tables), messages);
         var (audited, failure) = await DrException.TryAsync(() => AddEntriesAsync(changed, discovery, cancellation))
             .ConfigureAwait(false);
-        var results = filter.ByAudit(audited ?? changed, _tables, IsSought);
+        var groups = discovery.GroupsOf((audited ?? []).Where(one => search.IncludeDiscovery && HasSought(one)));
+        var results = filter.ByAudit(audited ?? changed, _tables, one => HasSought(one) || groups.Contains(one.Xid));
         if (audited is null)
         {
             Warn("Zabbix's audit log cannot be read, so users and names are unknown. "
@@ -74,7 +75,8 @@ internal sealed class AuditSearch(
             return results;
         }
 
-        if (search.IsByAudit && AuditedTransactions.LeftOut(audited, isWhole, _tables) is { } leftOut)
+        var others = audited.Where(one => !groups.Contains(one.Xid));
+        if (search.IsByAudit && AuditedTransactions.LeftOut(others, isWhole, _tables) is { } leftOut)
         {
             // An empty result could pass for proof that nothing was changed.
             messages?.Report(new OperationMessage(IsWarning: false, leftOut) { IsNotice = true });
@@ -96,6 +98,8 @@ internal sealed class AuditSearch(
     // An entry of discovery gets the number of another transaction on its way.
     private static ZabbixAuditEntry Unplaced(ZabbixAuditEntry entry) => entry with { Xid = null };
 
+    private bool HasSought(PgWalTransaction transaction) => transaction.Audit.Any(IsSought);
+
     private bool IsSought(ZabbixAuditEntry entry) =>
         search.Matches(entry) || (search.IncludeDiscovery && _related.Contains(Unplaced(entry)));
 
@@ -115,6 +119,7 @@ internal sealed class AuditSearch(
         var log = await Log.OfTransactionsAsync(numbers, first, last, cancellation).ConfigureAwait(false);
         var joined = AuditedTransactions.Join(transactions, log.Entries, _tables, _timeline);
         var writers = joined.Where(one => one.Audit.Count > 0).Select(one => one.Xid).ToHashSet();
+        joined = DiscoveredFilters.Join(joined, _tables);
         if (asked.Exists(discovery.IsUnlogged))
         {
             var late = await Log.OfServerDeletionsAsync(first, last, cancellation).ConfigureAwait(false);
@@ -144,8 +149,7 @@ internal sealed class AuditSearch(
     }
 
     private static IEnumerable<long> ItemsOf(PgWalTransaction transaction) => transaction.Audit
-        .Where(entry => entry.Action < ZabbixAuditAction.Delete && entry.Resource
-            is ZabbixAuditResource.Item or ZabbixAuditResource.ItemPrototype or ZabbixAuditResource.LldRule)
+        .Where(entry => entry.Action < ZabbixAuditAction.Delete && DiscoveryDeletions.TableOf(entry) == "items")
         .Select(entry => entry.ResourceId ?? 0);
 
     // An administrator knows the host whose data has stopped, but the audit log does not name an item's host.

@@ -18,17 +18,30 @@ internal sealed class DiscoveryDeletions(ZabbixTables tables)
     // An object takes those of the later kinds along.
     private static readonly Kind[] s_kinds =
     [
-        new(ZabbixAuditResource.Host, "hosts", "host_discovery"),
-        new(ZabbixAuditResource.Item, "items", "item_discovery"),
-        new(ZabbixAuditResource.Trigger, "triggers", "trigger_discovery"),
-        new(ZabbixAuditResource.Graph, "graphs", "graph_discovery"),
-        new(ZabbixAuditResource.HostGroup, "hstgrp", "group_discovery"),
+        new("hosts", "host_discovery"),
+        new("items", "item_discovery"),
+        new("triggers", "trigger_discovery"),
+        new("graphs", "graph_discovery"),
+        new("hstgrp", "group_discovery"),
     ];
 
     private readonly List<uint[]> _rivals = [];
+    private readonly List<(uint Hosts, uint Groups)> _groups = [];
 
     public static bool IsOfServer(ZabbixAuditEntry entry) =>
         entry is { User: Server, Address: "", Action: ZabbixAuditAction.Delete };
+
+    /// <summary>The table of an entry's object; null if discovery does not make that kind.</summary>
+    public static string? TableOf(ZabbixAuditEntry entry) => entry.Resource switch
+    {
+        ZabbixAuditResource.Host or ZabbixAuditResource.HostPrototype => "hosts",
+        ZabbixAuditResource.Item or ZabbixAuditResource.ItemPrototype or ZabbixAuditResource.LldRule
+            or ZabbixAuditResource.LldRulePrototype => "items",
+        ZabbixAuditResource.Trigger or ZabbixAuditResource.TriggerPrototype => "triggers",
+        ZabbixAuditResource.Graph or ZabbixAuditResource.GraphPrototype => "graphs",
+        ZabbixAuditResource.HostGroup => "hstgrp",
+        _ => null,
+    };
 
     /// <summary>Whether a transaction deleted discovered objects, and logged nothing itself.</summary>
     public bool IsUnlogged(PgWalTransaction transaction) => KindOf(transaction) is not null;
@@ -43,7 +56,7 @@ internal sealed class DiscoveryDeletions(ZabbixTables tables)
     public IReadOnlyList<PgWalTransaction> Join(
         IReadOnlyList<PgWalTransaction> transactions, IEnumerable<ZabbixAuditEntry> entries)
     {
-        var open = transactions.Where(IsUnlogged).ToList();
+        var open = transactions.Where(one => one.Audit.Count == 0 && IsUnlogged(one)).ToList();
         var placed = transactions.Where(one => one.Deleted > 0).SelectMany(one => one.Audit).ToHashSet();
         var moves = entries.Where(entry => IsOfServer(entry) && !placed.Contains(entry))
             .GroupBy(entry => entry.RecordSet).OrderBy(set => set.First().Time).ThenBy(set => set.First().Xid)
@@ -56,6 +69,10 @@ internal sealed class DiscoveryDeletions(ZabbixTables tables)
                 one with { Audit = [.. one.Audit.Where(entry => !moved.Contains(entry)), .. gained[one.Xid]] }),
         ];
     }
+
+    /// <summary>The transactions that deleted the discovered groups of hosts. The server does not log these.</summary>
+    public HashSet<uint> GroupsOf(IEnumerable<PgWalTransaction> joined) =>
+        [.. joined.Join(_groups, one => one.Xid, pair => pair.Hosts, (_, pair) => pair.Groups)];
 
     /// <summary>The warning if the names of a result may be those of a transaction that is left out.</summary>
     public string? Doubt(IEnumerable<PgWalTransaction> results)
@@ -75,7 +92,7 @@ internal sealed class DiscoveryDeletions(ZabbixTables tables)
         var moves = new List<(uint Xid, ZabbixAuditEntry Entry)>();
         foreach (var kind in s_kinds)
         {
-            var own = set.FindAll(entry => entry.Resource == kind.Resource);
+            var own = set.FindAll(entry => TableOf(entry) == kind.Table);
             var left = own.Count - deleters.Sum(one => tables.Deleted(one, kind.Table));
             var fitting = open.FindAll(one =>
                 Precedes(one, set[0]) && tables.Deleted(one, kind.Table) == left && KindOf(one) == kind);
@@ -90,11 +107,20 @@ internal sealed class DiscoveryDeletions(ZabbixTables tables)
                 .SelectMany(one => own.Select(entry => (one.Xid, entry))));
         }
 
-        return moves;
+        // The groups go after their hosts, and before the entries are written.
+        _groups.AddRange(
+            from hosts in deleters.Where(one => KindOf(one)?.Table == "hosts")
+            from groups in open
+            where groups.Lsn > hosts.Lsn && Precedes(groups, set[0]) && KindOf(groups)?.Table == "hstgrp"
+            select (hosts.Xid, groups.Xid));
+
+        // A host takes its web scenarios along.
+        var others = set.FindAll(entry => TableOf(entry) is null);
+        return [.. moves, .. deleters.Take(1).SelectMany(one => others.Select(entry => (one.Xid, entry)))];
     }
 
     // An entry in a compressed chunk has only its time, in whole seconds.
-    private static bool Precedes(PgWalTransaction transaction, ZabbixAuditEntry entry) =>
+    public static bool Precedes(PgWalTransaction transaction, ZabbixAuditEntry entry) =>
         (entry.Time - transaction.Time).Duration() <= LongestDelay && (entry.Xid is { } xid
             ? unchecked((int)(xid - transaction.Xid)) > 0
             : transaction.Time <= entry.Time.AddSeconds(2));
@@ -104,5 +130,5 @@ internal sealed class DiscoveryDeletions(ZabbixTables tables)
             tables.Deleted(transaction, kind.Table) > 0 && tables.Deleted(transaction, kind.Links) > 0)
         : null;
 
-    private sealed record Kind(ZabbixAuditResource Resource, string Table, string Links);
+    private sealed record Kind(string Table, string Links);
 }

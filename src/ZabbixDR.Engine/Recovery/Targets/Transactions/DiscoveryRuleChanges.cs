@@ -9,8 +9,12 @@ namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
 /// </summary>
 internal static partial class DiscoveryRuleChanges
 {
-    public static bool IsChange(ZabbixAuditEntry entry) =>
-        entry is { Resource: ZabbixAuditResource.LldRule, Action: ZabbixAuditAction.Update, ResourceId: not null };
+    public static bool IsChange(ZabbixAuditEntry entry) => entry is
+    {
+        Resource: ZabbixAuditResource.LldRule or ZabbixAuditResource.LldRulePrototype,
+        Action: ZabbixAuditAction.Update,
+        ResourceId: not null,
+    };
 
     /// <summary>The entries that a search does not match, but that belong to one that it matches.</summary>
     public static HashSet<ZabbixAuditEntry> Related(
@@ -18,27 +22,36 @@ internal static partial class DiscoveryRuleChanges
     {
         var changes = entries.Where(IsChange).ToLookup(entry => entry.ResourceId);
         var deletions = entries.Where(DiscoveryDeletions.IsOfServer).ToLookup(entry => entry.Resource);
+        var copies = entries.Where(DiscoveredFilters.IsOfServer).ToList();
         var kinds = prototypes.GroupBy(one => (one.Resource, one.Name)).Select(same => (
             Changes: same.SelectMany(one => changes[one.Id]).ToList(),
-            Deletions: Fitting(deletions[same.Key.Resource], same.Key.Name))).ToList();
+            Effects: Fitting(deletions[same.Key.Resource], same.Key.Name))).ToList();
+
+        // The server copies the change of a rule prototype to the rules that were discovered from it.
+        kinds.AddRange(entries.Where(entry => IsChange(entry) && entry.Resource == ZabbixAuditResource.LldRulePrototype)
+            .GroupBy(entry => entry.Name).Select(same => (same.ToList(), Fitting(copies, same.Key))));
+
+        // What went with a lost rule or host fits no prototype of the changed rule, but is logged together with it.
+        var sets = deletions.SelectMany(same => same).Where(search.Matches).Select(one => one.RecordSet).ToHashSet();
         var causes = kinds.SelectMany(kind =>
         {
-            var last = kind.Deletions.Where(search.Matches).Max(entry => (DateTimeOffset?)entry.Time);
+            var last = kind.Effects.Where(entry => search.Matches(entry) || sets.Contains(entry.RecordSet))
+                .Max(entry => (DateTimeOffset?)entry.Time);
             return kind.Changes.Where(change => search.Matches(change) || change.Time <= last);
         }).ToHashSet();
         var effects = kinds.SelectMany(kind =>
         {
             var first = kind.Changes.Where(causes.Contains).Min(entry => (DateTimeOffset?)entry.Time);
-            return kind.Deletions.Where(deletion => deletion.Time >= first);
+            return kind.Effects.Where(effect => effect.Time >= first);
         });
         return [.. causes.Concat(effects).Where(entry => !search.Matches(entry))];
     }
 
-    private static List<ZabbixAuditEntry> Fitting(IEnumerable<ZabbixAuditEntry> deletions, string prototype)
+    private static List<ZabbixAuditEntry> Fitting(IEnumerable<ZabbixAuditEntry> entries, string prototype)
     {
         var pattern = new Regex(
             $"^{string.Join(".*", Macro().Split(prototype).Select(Regex.Escape))}$", RegexOptions.NonBacktracking);
-        return [.. deletions.Where(entry => pattern.IsMatch(entry.Name))];
+        return [.. entries.Where(entry => pattern.IsMatch(entry.Name))];
     }
 
     // {#NAME}, or with a function: {{#NAME}.regsub("a", b)}.

@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Zabbix;
+
 namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
 
 /// <summary>Selects the transactions that a search asks for, and puts what it asks for first.</summary>
@@ -47,12 +49,13 @@ internal sealed class TransactionFilter(TransactionSearch search)
     /// <summary>Selects by what the audit log says, and describes each transaction.</summary>
     /// <param name="audited">The transactions, with their entries.</param>
     /// <param name="tables">Zabbix's tables; null if they are unknown.</param>
-    /// <param name="isSought">Selects entries; null for those that the search matches.</param>
+    /// <param name="isSought">Selects transactions; null for those with an entry that the search matches.</param>
     public IReadOnlyList<PgWalTransaction> ByAudit(
-        IEnumerable<PgWalTransaction> audited, ZabbixTables? tables, Func<ZabbixAuditEntry, bool>? isSought = null) =>
+        IEnumerable<PgWalTransaction> audited, ZabbixTables? tables, Func<PgWalTransaction, bool>? isSought = null) =>
     [
-        .. audited.Where(one => !search.IsByAudit || one.Audit.Any(isSought ?? search.Matches))
+        .. audited.Where(one => !search.IsByAudit || (isSought?.Invoke(one) ?? one.Audit.Any(search.Matches)))
             .Where(one => !search.ExcludeCreations || !IsCreation(one))
+            .Where(one => search.All || search.Table is not null || !IsRoutine(one, tables))
             .Select(one => one with
             {
                 Changes =
@@ -71,6 +74,12 @@ internal sealed class TransactionFilter(TransactionSearch search)
 
     private static bool IsCreation(PgWalTransaction transaction) =>
         transaction.Audit.Count > 0 && transaction.Audit.All(entry => entry.Action == ZabbixAuditAction.Add);
+
+    // A logout deletes the user's previous session, and each run of discovery replaces what it has calculated.
+    private static bool IsRoutine(PgWalTransaction transaction, ZabbixTables? tables) => !transaction.IsDestructive
+        && (transaction.Audit is [{ Action: ZabbixAuditAction.Logout }]
+            || transaction.Changes.All(change => change.Deleted == 0
+                || TableKinds.IsRenewedByDiscovery(tables?.NameOf(change) ?? "")));
 
     // An undo writes its audit entries through a view of one row, which it drops in the same transaction.
     private static bool IsUndo(PgWalTransaction transaction) =>

@@ -64,7 +64,8 @@ internal sealed class WalExcerpts(
 
     private static Period Around(List<ZabbixAuditEntry> entries, TimeSpan margin)
     {
-        var delay = entries.Exists(DiscoveryDeletions.IsOfServer) ? DiscoveryDeletions.LongestDelay : TimeSpan.Zero;
+        var isLate = entries.Exists(one => DiscoveryDeletions.IsOfServer(one) || DiscoveredFilters.IsOfServer(one));
+        var delay = isLate ? DiscoveryDeletions.LongestDelay : TimeSpan.Zero;
         return new(entries.Min(entry => entry.Time) - delay - margin, entries.Max(entry => entry.Time) + margin);
     }
 

@@ -64,7 +64,9 @@ internal static class ZabbixHousekeeper
             return null;
         }
 
-        var rows = transaction.Changes.GroupBy(change => tables.NameOf(change) ?? "")
+        // Zabbix takes the id of each new row from the table ids.
+        var rows = transaction.Changes.Where(change => change.Deleted > 0 || tables.NameOf(change) != "ids")
+            .GroupBy(change => tables.NameOf(change) ?? "")
             .Where(table => !TableKinds.IsDependent(table.Key))
             .ToDictionary(table => table.Key, table => table.Sum(change => change.Deleted));
         var isOwn = rows.Keys.All(TableKinds.Expires) || (rows.Count == 1 && rows.Keys.All(TableKinds.HasValues));

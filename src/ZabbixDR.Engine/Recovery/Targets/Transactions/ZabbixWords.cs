@@ -127,6 +127,7 @@ internal static partial class ZabbixWords
         ZabbixAuditResource.ApiToken => "API token",
         ZabbixAuditResource.HaNode => "HA node",
         ZabbixAuditResource.LldRule => "LLD rule",
+        ZabbixAuditResource.LldRulePrototype => "LLD rule prototype",
         ZabbixAuditResource.MfaMethod => "MFA method",
         ZabbixAuditResource.Sla => "SLA",
         ZabbixAuditResource.Maintenance => "maintenance period",
@@ -149,7 +150,7 @@ internal static partial class ZabbixWords
     {
         ZabbixAuditResource.Template => 0,
         ZabbixAuditResource.Host => 1,
-        ZabbixAuditResource.LldRule or ZabbixAuditResource.WebScenario => 3,
+        ZabbixAuditResource.LldRule or ZabbixAuditResource.LldRulePrototype or ZabbixAuditResource.WebScenario => 3,
         ZabbixAuditResource.Item => 4,
         ZabbixAuditResource.Trigger or ZabbixAuditResource.Graph => 5,
         ZabbixAuditResource.ItemPrototype or ZabbixAuditResource.TriggerPrototype or ZabbixAuditResource.GraphPrototype

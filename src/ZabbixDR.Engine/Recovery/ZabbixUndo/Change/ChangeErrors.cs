@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using ZabbixDR.Engine.Recovery.Targets.Transactions;
 
 namespace ZabbixDR.Engine.Recovery.ZabbixUndo.Change;
 
@@ -40,6 +41,21 @@ internal static class ChangeErrors
         "Choose another: Find-PgRecoveryTarget -After 2h -All -User *. For a dropped or truncated table, or for the "
             + "rows of another table, use Restore-PgTable.");
 
+    /// <error>One of several transactions has a part of the mistake that the undo would have to leave out.</error>
+    public static DrException ChangeIncomplete(uint transaction, IReadOnlyList<ZabbixAuditEntry> entries) => Of(
+        transaction,
+        $"it has only the audit entries of {NameList.Of(entries.Select(one => one.Name).Distinct(), most: 5)}. An "
+            + "earlier transaction changed their rows, and the undo would be incomplete without it",
+        "Pipe in that transaction instead of this one. To find it: Find-PgRecoveryTarget "
+            + $"-After '{entries[0].Time - DiscoveryDeletions.LongestDelay:u}' "
+            + $"-Before '{entries[^1].Time.AddSeconds(2):u}' -Table {TablesOf(entries)}");
+
+    public static DrException OfLostTables(uint transaction, IEnumerable<string> tables) => Of(
+        transaction,
+        $"it dropped or truncated {NameList.Of(tables, most: 5)}, and an undo does not bring back whole tables",
+        "Restore them with Restore-PgTable first. Then undo the other transactions without this one.",
+        id: nameof(ChangeIncomplete));
+
     /// <error>A transaction has deleted rows that the undo did not find in the copy.</error>
     public static DrException DeletedRowsNotRestored(IEnumerable<(uint Xid, long Deleted, long Found)> transactions) =>
         DrException.Of(
@@ -52,6 +68,10 @@ internal static class ChangeErrors
                 most: 5),
             "For history and trends, repeat the command with -ValuesOnly, and name the items with -ItemId. For the "
                 + "rows of another table, pipe the transaction into Restore-PgTable with -Exclusive and -NewName.");
+
+    private static string TablesOf(IEnumerable<ZabbixAuditEntry> entries) => entries.Any(DiscoveredFilters.IsOfServer)
+        ? "items, item_condition, lld_override* -All"
+        : "hosts, items, triggers, graphs, hstgrp";
 
     private static string WhyLeftOut(ZabbixChange change) => change.DeletedRows > 0
         ? $"it changed no configuration, and this undo does not restore the {change.DeletedRows} rows that it deleted"

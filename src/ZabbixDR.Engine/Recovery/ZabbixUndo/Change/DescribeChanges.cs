@@ -8,9 +8,12 @@ namespace ZabbixDR.Engine.Recovery.ZabbixUndo.Change;
 internal sealed class DescribeChanges(ZabbixWriter writer, UndoOptions options, IProgress<OperationMessage>? messages)
 {
     private readonly HostsInWal _wal = new(writer.Deployment, writer.Schema.Name, null, null);
+    private readonly List<(ZabbixChange Change, PgWalTransaction? Found)> _leftOut = [];
 
     /// <returns>Those that have something to undo, the newest first.</returns>
-    /// <exception cref="DrException"><c>ChangeOnlyCreates</c>, <c>ChangeWithoutConfiguration</c>.</exception>
+    /// <exception cref="DrException">
+    /// <c>ChangeOnlyCreates</c>, <c>ChangeWithoutConfiguration</c>, <c>ChangeIncomplete</c>.
+    /// </exception>
     public async Task<(UndoSource Source, List<UndoPart> Parts)> RunAsync(
         IReadOnlyList<ChangeTarget> targets, IProgress<OperationProgress>? progress, CancellationToken cancellation)
     {
@@ -32,11 +35,17 @@ internal sealed class DescribeChanges(ZabbixWriter writer, UndoOptions options, 
             .FindAsync(writer, options, changes.ConvertAll(one => one.Target), progress, cancellation)
             .ConfigureAwait(false);
         var parts = new List<UndoPart>();
+        var undone = new List<PgWalTransaction?>();
         foreach (var (logged, path) in changes.Zip(paths))
         {
             var found = NeedsWal(logged) && path.CommittedAt is { } time
                 ? await _wal.FindAsync(logged.Change.Xid, time, path.Timeline, cancellation).ConfigureAwait(false)
                 : logged.Target.Found;
+
+            // The WAL alone has no entries.
+            found = found is null || logged.Target.Found is not null
+                ? found
+                : found with { Audit = [.. logged.Change.Entries.Select(entry => entry.Entry)] };
             var one = logged with { Target = logged.Target with { Found = found } };
             if (!IsLeftOut(one, targets.Count))
             {
@@ -49,9 +58,12 @@ internal sealed class DescribeChanges(ZabbixWriter writer, UndoOptions options, 
                 var values = ValuesOf(one);
                 change = change with { MayBeOfValues = values is not null, DeletedRows = found?.Deleted ?? 0 };
                 parts.Add(new(change, path) { HasConfiguration = hasConfiguration, Values = values });
+                undone.Add(found);
             }
         }
 
+        LeftOutChanges.RequireHarmless(_leftOut, undone.OfType<PgWalTransaction>(), writer.Tables);
+        _leftOut.ForEach(one => messages?.Report(new(IsWarning: true, ChangeErrors.LeftOut(one.Change))));
         return (source, [.. parts.OrderByDescending(part => part.Path.At)]);
     }
 
@@ -69,8 +81,7 @@ internal sealed class DescribeChanges(ZabbixWriter writer, UndoOptions options, 
         var change = one.Change with { DeletedRows = one.Target.Found?.Deleted ?? 0 };
         var refusal = ChangeErrors.ChangeWithoutConfiguration(change);
         refusal = options.SkipsValues ? refusal.With("If it deleted values, omit -SkipValues.") : refusal;
-        var warning = transactions > 1 ? ChangeErrors.LeftOut(change) : throw refusal;
-        messages?.Report(new OperationMessage(IsWarning: true, warning));
+        _leftOut.Add(transactions > 1 ? (change, one.Target.Found) : throw refusal);
         return true;
     }
 

@@ -37,8 +37,7 @@ internal sealed record ZabbixChange : IMistake
     /// <summary>Whether the undo looks for its values too, so that it may be without configuration.</summary>
     public bool MayBeOfValues { get; init; }
 
-    public bool ChangesDiscoveryRule =>
-        Entries.Any(one => one.Entry is { Resource: ZabbixAuditResource.LldRule, Action: ZabbixAuditAction.Update });
+    public bool ChangesDiscoveryRule => Entries.Any(one => DiscoveryRuleChanges.IsChange(one.Entry));
 
     public bool ChangesStoragePeriod => Entries.Any(one => one.Entry.Resource == ZabbixAuditResource.Housekeeping
         || Fields(one).Any(set => set.Name is "history" or "trends"));
@@ -47,11 +46,8 @@ internal sealed record ZabbixChange : IMistake
         ChangesStoragePeriod && Entries.Any(one => one.Entry.Resource == ZabbixAuditResource.Item);
 
     public bool MayHaveLostValues => Entries.Count == 0 || DeletedHosts.Any() || ChangesPeriodOfItems
-        || Entries.Any(one => one.Entry is
-        {
-            Action: ZabbixAuditAction.Delete,
-            Resource: ZabbixAuditResource.Item or ZabbixAuditResource.ItemPrototype or ZabbixAuditResource.LldRule,
-        });
+        || Entries.Any(one =>
+            one.Entry.Action == ZabbixAuditAction.Delete && DiscoveryDeletions.TableOf(one.Entry) == "items");
 
     /// <summary>What the undo does if it leaves the configuration as it is.</summary>
     public string ValuesAction =>

@@ -1,6 +1,8 @@
 using System.Globalization;
 using ZabbixDR.Engine.Recovery.Targets.Transactions;
+using ZabbixDR.Engine.Recovery.ZabbixUndo.Change;
 using ZabbixDR.Engine.Tests.PgBackRest;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Targets.Transactions;
 
@@ -53,6 +55,27 @@ public sealed class ZabbixTransactionTests
 
         var found = new TransactionFilter(s_search with { Table = name => name == table, All = all })
             .ByChanges(committed, null);
+
+        Assert.Equal(expected, string.Join(' ', found.Select(one => one.Xid)));
+    }
+
+    [Theory]
+    [InlineData(null, false, "8")]
+    [InlineData(null, true, "7 8 9")]
+    [InlineData("sessions", false, "7 8 9")]
+    public void A_logout_and_a_renewed_cache_are_no_deletions(string? table, bool all, string expected)
+    {
+        var user = Entry(ZabbixAuditResource.User, "anna", 3);
+        var logout = user with { Action = ZabbixAuditAction.Logout };
+        PgWalTransaction[] committed =
+        [
+            Transaction(7, 0, "sessions:1 auditlog:-1") with { Audit = [logout] },
+            Transaction(8, 1, "sessions:1 users:1 auditlog:-1") with { Audit = [user] },
+            Transaction(9, 2, "item_template_cache:2"),
+        ];
+        var search = s_search with { Table = table is null ? null : name => name == table, All = all };
+
+        var found = new TransactionFilter(search).ByAudit(committed, s_tables);
 
         Assert.Equal(expected, string.Join(' ', found.Select(one => one.Xid)));
     }
@@ -122,6 +145,7 @@ public sealed class ZabbixTransactionTests
     [InlineData(ZabbixAuditAction.Add, ZabbixAuditResource.TemplateGroup, "added 2 template groups: a, b")]
     [InlineData(ZabbixAuditAction.HistoryClear, ZabbixAuditResource.Item, "cleared the history of 2 items: a, b")]
     [InlineData(ZabbixAuditAction.Update, ZabbixAuditResource.Housekeeping, "updated the housekeeping settings")]
+    [InlineData(ZabbixAuditAction.Delete, (ZabbixAuditResource)56, "deleted 2 LLD rule prototypes: a, b")]
     [InlineData(ZabbixAuditAction.Logout, ZabbixAuditResource.User, "logged out")]
     [InlineData((ZabbixAuditAction)40, (ZabbixAuditResource)99, "did action 40 on 2 type 99 resources: a, b")]
     public void Each_entry_has_words(ZabbixAuditAction action, ZabbixAuditResource resource, string expected)
@@ -169,6 +193,8 @@ public sealed class ZabbixTransactionTests
     [InlineData("events:300 alerts:900 event_tag:600,escalations:2,task:1 task_data:1", "+++")]
     [InlineData("events:80000,alerts:5,history:5 auditlog:-1,housekeeper:1 hosts:1", "----")]
     [InlineData("service_problem:2,service_problem:2 service_problem_tag:2,cep_window:1 cep_window_event:9", "+-+")]
+    [InlineData("permission:2 hgset_group:2 hgset:1 ugset_group:1 ugset:1,hgset_group:1 hosts_groups:1", "+-")]
+    [InlineData("lld_macro_export:2 ids:0,profiles:3 ids:0,dservices:2 dhosts:1 housekeeper:-3,ids:1", "+++-")]
     public void Only_the_pattern_of_the_housekeeper_is_marked(string transactions, string expected)
     {
         var all = transactions.Split(',').Select((changes, index) => Transaction((uint)index + 3, index, changes));
@@ -257,6 +283,124 @@ public sealed class ZabbixTransactionTests
             ["", "", "", "ab", "d", "c", ""], joined.Select(one => string.Concat(one.Audit.Select(own => own.Name))));
         Assert.Null(discovery.Doubt(joined));
         Assert.EndsWith("swapped: 7, 8.", discovery.Doubt([joined[3]]), StringComparison.Ordinal);
+    }
+
+    // A lost rule is logged as an item. Its prototypes, and those of a lost host, are rows of the same tables.
+    [Theory]
+    [InlineData("hosts:2 host_discovery:2 items:4 item_discovery:4 triggers:1 graphs:1", "4 37 15 36 52 56 31 35")]
+    [InlineData("items:3 item_discovery:3", "15 15 36")]
+    [InlineData("hosts:1 host_discovery:1", "37")]
+    public void The_entries_of_prototypes_and_rules_count_as_rows_of_their_tables(string changes, string resources)
+    {
+        var entries = resources.Split(' ').Select(code => Lost(Enum.Parse<ZabbixAuditResource>(code), code, 8))
+            .ToList();
+
+        var joined = new DiscoveryDeletions(s_tables).Join(
+            [Transaction(7, 0, changes), Transaction(8, 0, $"auditlog:-{entries.Count}") with { Audit = entries }],
+            entries);
+
+        Assert.Equal([entries.Count, 0], joined.Select(one => one.Audit.Count));
+    }
+
+    [Fact]
+    public void The_unlogged_deletion_of_groups_belongs_to_the_hosts_that_were_lost_just_before()
+    {
+        const string Groups = "hstgrp:1 group_discovery:1 hgset_group:2";
+        var discovery = new DiscoveryDeletions(s_tables);
+
+        var joined = discovery.Join(
+            [
+                Transaction(5, 0, Groups), Transaction(6, 0, "hosts:1 host_discovery:1"), Transaction(7, 0, Groups),
+                Transaction(9, 0, Groups),
+            ],
+            [Lost(ZabbixAuditResource.Host, "vm-b", 8)]);
+
+        Assert.Equal([7u], discovery.GroupsOf(joined));
+        Assert.Empty(discovery.GroupsOf([joined[0]]));
+    }
+
+    [Fact]
+    public void The_update_of_a_discovered_rule_goes_to_the_transaction_that_wrote_its_filter()
+    {
+        var update = Lost(ZabbixAuditResource.LldRule, "Tables of b", 9) with { Action = ZabbixAuditAction.Update };
+
+        var joined = DiscoveredFilters.Join(
+            [
+                Transaction(4, -9, "item_condition:-1"), Transaction(5, 0, "item_condition:-1 ids:0"),
+                Transaction(6, 0, "item_condition:-1 items:-1"), Transaction(7, 0, "item_condition:-1 auditlog:-1"),
+                Transaction(8, 0, "items:0"), Transaction(9, 0, "auditlog:-1") with { Audit = [update] },
+                Transaction(10, 0, "item_condition:-1"),
+            ],
+            s_tables);
+
+        Assert.Equal(5u, Assert.Single(joined, one => one.Audit.Count > 0).Xid);
+    }
+
+    [Theory]
+    [InlineData("Size of b.t1", "Databases,Tables of b")]
+    [InlineData("Size of a.t2", "Tables of a,Tables of c,Tables of {#DB}")]
+    [InlineData("Tables of {#DB}", "Size of a.t2,Tables of a,Tables of c")]
+    [InlineData("Tables of c", "Size of a.t2,Tables of a,Tables of {#DB}")]
+    public void A_change_belongs_to_what_nested_discovery_made_of_it(string name, string related)
+    {
+        ZabbixAuditEntry[] entries =
+        [
+            Update(Entry(ZabbixAuditResource.LldRule, "Databases", 1), 0),
+            Lost(ZabbixAuditResource.Item, "Tables of b", 7), Lost(ZabbixAuditResource.Item, "Size of b.t1", 7),
+            Update(Entry(ZabbixAuditResource.LldRulePrototype, "Tables of {#DB}", 2), 1),
+            Update(Lost(ZabbixAuditResource.LldRule, "Tables of a", 8), 2),
+            Update(Lost(ZabbixAuditResource.LldRule, "Tables of c", 9), 2),
+            Lost(ZabbixAuditResource.Item, "Size of a.t2", 10) with { Time = s_start.AddSeconds(3) },
+        ];
+        NamedObject[] prototypes =
+        [
+            new(1, ZabbixAuditResource.Item, "Tables of {#DB}"), new(2, ZabbixAuditResource.Item, "Size of {#DB}.{#T}"),
+            new(8, ZabbixAuditResource.Item, "Size of a.{#T}"), new(9, ZabbixAuditResource.Item, "Size of c.{#T}"),
+        ];
+
+        var found = DiscoveryRuleChanges.Related(s_search with { Name = one => one == name }, entries, prototypes);
+
+        Assert.Equal(related, string.Join(',', found.Select(entry => entry.Name).Order(StringComparer.Ordinal)));
+
+        static ZabbixAuditEntry Update(ZabbixAuditEntry entry, int second) =>
+            entry with { Action = ZabbixAuditAction.Update, Time = s_start.AddSeconds(second) };
+    }
+
+    [Theory]
+    [InlineData("items:1 item_discovery:1", ZabbixAuditAction.Delete, "", false)]
+    [InlineData("items:2 item_discovery:2", ZabbixAuditAction.Delete, "", true)]
+    [InlineData("hostmacro:1", ZabbixAuditAction.Delete, "", true)]
+    [InlineData("hostmacro:1", ZabbixAuditAction.Update, "name", false)]
+    [InlineData("hostmacro:1", ZabbixAuditAction.Update, "filter.conditions[3]", true)]
+    [InlineData("item_condition:-1", ZabbixAuditAction.Update, "filter.conditions[3]", false)]
+    public void An_undo_stops_at_entries_of_discovery_whose_transaction_it_lacks(
+        string other, ZabbixAuditAction action, string field, bool stops)
+    {
+        var entry = Lost(ZabbixAuditResource.LldRule, "Tables of b", 8) with { Action = action };
+        var logger = new ZabbixChange(8, [new(entry, $$"""{"discoveryrule.{{field}}":["add"]}""")]);
+
+        var refusal = Record.Exception(() => LeftOutChanges.RequireHarmless(
+            [(logger, Transaction(8, 0, "auditlog:-1") with { Audit = [entry] })],
+            [Transaction(7, 0, other)],
+            s_tables));
+
+        Assert.Equal(stops ? "ChangeIncomplete" : null, (refusal as DrException)?.Id ?? refusal?.Message);
+    }
+
+    [Theory]
+    [InlineData("hostmacro", true)]
+    [InlineData("sessions", false)]
+    public void An_undo_stops_at_a_truncated_table_of_the_configuration(string table, bool stops)
+    {
+        var truncation = Transaction(8, 0, "items:0") with
+        {
+            Changes = [Change(table, "0") with { Fate = PgRelationFate.Truncated }],
+        };
+
+        var refusal = Record.Exception(
+            () => LeftOutChanges.RequireHarmless([(new ZabbixChange(8, []), truncation)], [], s_tables));
+
+        Assert.Equal(stops ? "ChangeIncomplete" : null, (refusal as DrException)?.Id ?? refusal?.Message);
     }
 
     [Theory]
