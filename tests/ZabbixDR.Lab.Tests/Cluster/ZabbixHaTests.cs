@@ -19,7 +19,8 @@ public sealed class ZabbixHaTests(LabFixture fixture)
             nodes.Select(node => string.Create(
                 CultureInfo.InvariantCulture, $"{node.Name}|{node.Address}|{node.Port}|{(int)node.Status}")));
         Assert.Single(nodes, node => node.Status == ZabbixHaStatus.Active);
-        Assert.Equal("10s", await fixture.Lab.QueryAsync(leader, "zabbix", "SELECT ha_failover_delay FROM config"));
+        var delay = $"SELECT {ZabbixRows.Setting("ha_failover_delay")}";
+        Assert.Equal("10s", await fixture.Lab.QueryAsync(leader, "zabbix", delay));
         Assert.All(nodes, node => Assert.Equal(TimeSpan.FromSeconds(10), node.FailoverDelay));
         Assert.All(nodes, node => Assert.InRange(node.Age, TimeSpan.Zero, TimeSpan.FromSeconds(30)));
         Assert.All(nodes, node => Assert.Equal(leader, node.ReadFrom));

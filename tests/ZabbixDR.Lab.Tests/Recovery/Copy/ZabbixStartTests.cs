@@ -58,8 +58,8 @@ public sealed class ZabbixStartTests(LabFixture fixture) : SingleServerChain(fix
         Assert.Equal("", await TracesAsync());
         Assert.Equal(
             (PgDrillSubject.ZabbixStart, CheckStatus.Pass), (drill.Checks[^1].Subject, drill.Checks[^1].Status));
-        Assert.Equal(
-            (ZabbixReleases.NewSchema, ZabbixReleases.NewSchema), (drill.Zabbix!.SchemaBefore, drill.Zabbix.SchemaAfter));
+        var schema = ZabbixReleases.NewSchema;
+        Assert.Equal((schema, schema), (drill.Zabbix!.SchemaBefore, drill.Zabbix.SchemaAfter));
         Assert.Equal("", await ShellAsync("pgrep zabbix_server || systemctl list-units -q --all 'zabbixdr-*'"));
 
         // Without the isolation, the same data leaves each of these traces.

@@ -75,7 +75,8 @@ public sealed partial class RecoveredDataTests(LabFixture fixture, ITestOutputHe
                 "0|0|0",
                 await ZabbixAsync(
                     "SELECT (SELECT count(*) FROM escalations WHERE escalationid = 900001), "
-                        + "(SELECT count(*) FROM task WHERE type = 2 AND status < 3), hk_history_mode FROM config"));
+                        + "(SELECT count(*) FROM task WHERE type = 2 AND status < 3), "
+                        + ZabbixRows.Setting("hk_history_mode")));
             if (Lab.Plan.Generation.IsReference)
             {
                 Assert.Contains("suspended: TimescaleDB keeps 86400 s of history", said, StringComparison.Ordinal);

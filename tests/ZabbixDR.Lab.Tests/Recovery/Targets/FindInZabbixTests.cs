@@ -55,7 +55,7 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
         var other = await QueryAsync(
             $"BEGIN; UPDATE {Lab.Plan.Generation.ZabbixSchema}.hosts SET status = status WHERE hostid = 10084; "
                 + "SELECT txid_current() & 4294967295; COMMIT");
-        await using var planted = await PlantedFunctions.OnAsync(Lab, "config");
+        await using var planted = await PlantedFunctions.OnAsync(Lab, ZabbixRows.SettingsTable);
         await _pgBackRest.ArchiveWalAsync(_leader);
         await planted.ForgetAsync();
 
@@ -156,7 +156,9 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
                 await Lab.ExecAsync(server.Name, "zabbix_server", "-R", "housekeeper_execute");
             }
 
-            var tasks = $"SELECT count(*) FROM housekeeper WHERE value = {item} AND tablename = 'events'";
+            var tasks = ZabbixReleases.NewSchema < 8000000
+                ? $"SELECT count(*) FROM housekeeper WHERE value = {item} AND tablename = 'events'"
+                : $"SELECT count(*) FROM {ZabbixRows.ItemTasks} WHERE itemid = {item}";
             for (var attempt = 0; await QueryAsync(tasks) != "0"; attempt++)
             {
                 Assert.True(attempt < 200, "the housekeeper has not run");

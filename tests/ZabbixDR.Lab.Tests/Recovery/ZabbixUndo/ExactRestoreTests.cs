@@ -23,11 +23,15 @@ public sealed class ExactRestoreTests(LabFixture fixture) : IAsyncLifetime
         await _mail.CreateAsync();
         _before = await _mail.DescribeAsync();
         fixture.Session.Run("Invoke-PgBackRestBackup Incr -Confirm:$false").Require();
+
+        // The tests make a partitioned table of this name, and Zabbix 8.0 has a plain one.
+        await _mail.QueryAsync("ALTER TABLE IF EXISTS history_json RENAME TO plain_json");
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _mail.QueryAsync("DROP TABLE IF EXISTS history_json");
+        await _mail.QueryAsync(
+            "DROP TABLE IF EXISTS history_json; ALTER TABLE IF EXISTS plain_json RENAME TO history_json");
         await _mail.DeleteAsync();
         await _frontend.StopAsync();
     }

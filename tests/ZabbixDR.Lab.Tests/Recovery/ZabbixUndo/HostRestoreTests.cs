@@ -22,7 +22,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
         """
         pg_dump --inserts --data-only -d zabbix -T 'history*' -T 'trends*' -T auditlog -T changelog -T ids -T ha_node \
             -T sessions -T '*_rtdata' -T 'event*' -T 'problem*' -T housekeeper -T profiles -T users -T interface \
-            -T config -T triggers -T item_discovery -T '*hgset*' -N '_timescaledb*' 2>/dev/null |
+            -T config -T settings -T triggers -T item_discovery -T '*hgset*' -N '_timescaledb*' 2>/dev/null |
             grep '^INSERT' | sort
         psql -XAt -d zabbix -c "SELECT to_jsonb(t) - '{value,lastchange,state,error}'::text[] FROM triggers t
             ORDER BY triggerid"
@@ -72,8 +72,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
         Assert.Equal("0", await QueryAsync("SELECT count(*) FROM hosts WHERE hostid = 10084"));
 
         // Zabbix has already begun to delete its values.
-        await QueryAsync(
-            "DELETE FROM history_uint WHERE itemid IN (SELECT value FROM housekeeper WHERE field = 'itemid')");
+        await QueryAsync($"DELETE FROM history_uint WHERE itemid IN (SELECT itemid FROM {ZabbixRows.ItemTasks})");
         await _pgBackRest.ArchiveWalAsync(_leader);
         await planted.ForgetAsync();
 
@@ -85,10 +84,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
         Assert.Equal([Host], restored.Hosts);
         Assert.Equal(before, await DumpAsync());
         await SignalAsync("CONT", Discovery);
-        Assert.Equal(
-            "0",
-            await QueryAsync(
-                "SELECT count(*) FROM housekeeper JOIN items ON itemid = value WHERE field = 'itemid'"));
+        Assert.Equal("0", await QueryAsync($"SELECT count(*) FROM {ZabbixRows.ItemTasks} JOIN items USING (itemid)"));
 
         // The old values are back, and the server adds new ones.
         var restoredValues = await CountValuesAsync();

@@ -92,7 +92,8 @@ internal sealed class BusyZabbix(TwoSiteLab lab, string name)
         $"""
         SELECT (SELECT string_agg(value::text, ',' ORDER BY value) FROM history_uint WHERE itemid = {_item}),
             (SELECT count(*) FROM escalations WHERE actionid = {_action}),
-            (SELECT count(*) FROM alerts WHERE actionid = {_action} AND alerttype = 1), hk_history_mode FROM config
+            (SELECT count(*) FROM alerts WHERE actionid = {_action} AND alerttype = 1),
+            {ZabbixRows.Setting("hk_history_mode")}
         """);
 
     /// <summary>Does what a recovery leaves to do, through the API.</summary>

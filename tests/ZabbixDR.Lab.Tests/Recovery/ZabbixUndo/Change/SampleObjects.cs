@@ -23,7 +23,8 @@ internal sealed class SampleObjects(FrontendApi frontend, bool isZabbix6)
     /// <summary>The method and the parameters of each change.</summary>
     public IReadOnlyList<(string Method, string Parameters)> Changes =>
     [
-        ("host.massupdate", """{"hosts":[{"hostid":"@web01"},{"hostid":"@web02"},{"hostid":"@web03"}],"status":1}"""),
+        ("host.update",
+            """[{"hostid":"@web01","status":1},{"hostid":"@web02","status":1},{"hostid":"@web03","status":1}]"""),
         ("item.delete", """["@load"]"""),
         ("trigger.update", """{"triggerid":"@slow","priority":5,"expression":"min(/db01/queue,5m)>9","tags":[]}"""),
         ("trigger.delete", """["@hot"]"""),

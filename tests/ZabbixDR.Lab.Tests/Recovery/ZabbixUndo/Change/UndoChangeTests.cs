@@ -29,8 +29,8 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
     {
         var since = $"{DateTimeOffset.UtcNow:O}";
         var hosts = await _frontend.CreateHostsAsync("undo01", "undo02", "undo03");
-        var named = string.Join(',', hosts.Select(host => $$"""{"hostid":"{{host}}"}"""));
-        await _frontend.AskAsync("host.massupdate", $$"""{"hosts":[{{named}}],"status":1}""");
+        var named = string.Join(',', hosts.Select(host => $$"""{"hostid":"{{host}}","status":1}"""));
+        await _frontend.AskAsync("host.update", $"[{named}]");
         await _frontend.AskAsync("host.update", $$"""{"hostid":"{{hosts[0]}}","description":"later"}""");
         var found = fixture.Session.Run($"param($since) {Find} -Name undo02", since).Require().As<PgWalTransaction>();
 
