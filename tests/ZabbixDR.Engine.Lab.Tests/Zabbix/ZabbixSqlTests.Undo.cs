@@ -42,7 +42,10 @@ public sealed partial class ZabbixSqlTests
             """;
         const string Caches = """
             INSERT INTO host_template_cache SELECT hostid, hostid FROM hosts WHERE hostid >= 50;
-            INSERT INTO item_template_cache SELECT itemid, hostid FROM items WHERE itemid >= 500 AND flags & 1 = 0
+            INSERT INTO item_template_cache SELECT itemid, hostid FROM items WHERE itemid >= 500 AND flags & 1 = 0;
+            INSERT INTO items (itemid, hostid, flags, key_) VALUES (402, 10, 2, 'size[{#DB},{#TS}]');
+            UPDATE items SET templateid = 402 WHERE itemid = 502;
+            INSERT INTO item_template_cache VALUES (402, 10), (502, 10), (511, 10), (512, 10)
             """;
         const string Deletion = """
             DELETE FROM hosts WHERE hostid = 52; DELETE FROM hosts WHERE hostid = 51;

@@ -29,12 +29,15 @@ WITH RECURSIVE below (itemid) AS (
 TABLE below;
 DELETE FROM :"schema".item_template_cache WHERE itemid IN (TABLE inherited);
 
--- Discovery rules (flag 1) have no tags.
-WITH RECURSIVE above (itemid, link_hostid, templateid) AS (
-    SELECT itemid, hostid, templateid FROM inherited JOIN :"schema".items USING (itemid) WHERE flags & 1 = 0
-    UNION SELECT above.itemid, original.hostid, original.templateid
-    FROM above JOIN :"schema".items original ON original.itemid = above.templateid
+-- Discovery rules (flag 1) have no tags. What was discovered (flag 4) has the templates of its prototype.
+WITH RECURSIVE above (itemid, link_hostid, originid, templateid, flags) AS (
+    SELECT itemid, hostid, itemid, templateid, flags FROM inherited JOIN :"schema".items USING (itemid)
+    WHERE flags & 1 = 0
+    UNION SELECT above.itemid, original.hostid, original.itemid, original.templateid, original.flags
+    FROM above LEFT JOIN :"schema".item_discovery link ON link.itemid = originid AND above.flags & 4 = 4
+        JOIN :"schema".items original ON original.itemid = coalesce(above.templateid, link.parent_itemid)
 )
 INSERT INTO :"schema".item_template_cache
-SELECT row.* FROM above, jsonb_populate_record(NULL:: :"schema".item_template_cache, to_jsonb(above)) row;
+SELECT row.* FROM (SELECT DISTINCT itemid, link_hostid FROM above) pair,
+    jsonb_populate_record(NULL:: :"schema".item_template_cache, to_jsonb(pair)) row;
 \endif
