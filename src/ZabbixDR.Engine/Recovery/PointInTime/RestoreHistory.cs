@@ -77,7 +77,7 @@ public sealed class RestoreHistory
         await SharedNode.DemandFreeAsync(primary, "Carrying history", cancellation).ConfigureAwait(false);
         return new RestoreHistory(
             deployment,
-            source with { After = after ?? source.After },
+            source with { Since = after },
             mayRestart ? [.. deployment.Nodes.With(NodeRole.ZabbixServer)] : []);
     }
 

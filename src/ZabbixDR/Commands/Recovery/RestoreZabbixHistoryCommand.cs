@@ -75,6 +75,7 @@ public sealed class RestoreZabbixHistoryCommand : DeploymentCmdlet
 
     /// <summary>
     /// Time of the earliest value. Default: a day before the recovery's target, because proxies deliver values late.
+    /// If a backlog began earlier, it is followed for up to 30 days.
     /// </summary>
     [Parameter]
     [Moment]

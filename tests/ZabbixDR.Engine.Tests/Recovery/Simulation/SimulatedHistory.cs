@@ -77,7 +77,8 @@ internal sealed class SimulatedHistory(SimulatedDeployment world)
         void End()
         {
             node.Files.Remove(unfinished);
-            print($$"""result|{"Items":1,"Values":{{Carried - before}},"Trends":0,"NeedsRestart":false}""");
+            print($$"""result|{"After":"2026-03-13T00:00:00Z","Items":1,"Values":{{Carried - before}},"""
+                + "\"Trends\":0,\"NeedsRestart\":false}");
         }
     }
 }

@@ -81,7 +81,7 @@ internal sealed class CarryHistory(
             {
                 Node = source.Node,
                 Path = source.Path,
-                After = source.After.ToUniversalTime(),
+                After = counts.After.ToUniversalTime(),
                 Items = counts.Items,
                 Values = counts.Values,
                 Trends = counts.Trends,

@@ -93,5 +93,5 @@ internal sealed class HistoryOutput(
     internal sealed record MissingDay(string Table, int Day, long Bytes);
 
     /// <summary>What the script has counted, and whether a Zabbix server goes on without the values.</summary>
-    internal sealed record Counts(long Items, long Values, long Trends, bool NeedsRestart);
+    internal sealed record Counts(DateTimeOffset After, long Items, long Values, long Trends, bool NeedsRestart);
 }

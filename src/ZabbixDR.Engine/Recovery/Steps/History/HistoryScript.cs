@@ -25,7 +25,7 @@ internal static class HistoryScript
     [
         "carry-history.sql", "begin-guarded.sql", "read-kept-schema.sql", "pair-items.sql", "compare-history.sql",
         "add-partitions.sql", "carry-slice.sql", "carry-log-positions.sql", "carry-trends.sql", "write-trends.sql",
-        "complete-trends.sql", "count-history.sql", "check-space.sql", "use-compression.sql",
+        "complete-trends.sql", "count-history.sql", "check-space.sql", "use-compression.sql", "compare-backlog.sql",
     ];
 
     // It has no limit of its own: its time grows with the data, and it reports its progress.
@@ -75,6 +75,7 @@ internal static class HistoryScript
         JsonSerializer.Serialize(new
         {
             After = Seconds(source.After),
+            Earliest = Seconds(source.Earliest),
             Target = Seconds(source.Target),
             MayRestart = mayRestart,
 

@@ -13,11 +13,18 @@ namespace ZabbixDR.Engine.Recovery.Steps.History;
 /// <param name="Target">The time to which the database in use was recovered.</param>
 internal sealed record HistorySource(string Node, string Path, string Run, DateTimeOffset Target)
 {
-    // A value can arrive long after its time. Proxies are commonly set to hold theirs for a day (ProxyOfflineBuffer).
-    private static readonly TimeSpan s_late = TimeSpan.FromDays(1);
+    // A value can arrive long after its time. Proxies are commonly set to hold theirs for a day, and can hold them
+    // for 720 hours (ProxyOfflineBuffer).
+    private static readonly TimeSpan s_late = TimeSpan.FromDays(1), s_latest = TimeSpan.FromHours(720);
 
-    /// <summary>The time of the earliest value.</summary>
-    public DateTimeOffset After { get; init; } = Target - s_late;
+    /// <summary>The time of the earliest value, if the user has named one.</summary>
+    public DateTimeOffset? Since { get; init; }
+
+    /// <summary>The time from which values are always compared.</summary>
+    public DateTimeOffset After => Since ?? Target - s_late;
+
+    /// <summary>How far back the comparison follows a backlog that was delivered after the target.</summary>
+    public DateTimeOffset Earliest => Since ?? Target - s_latest;
 
     /// <summary>Patterns of the items to leave out, as /HOST/KEY.</summary>
     public IReadOnlyList<string> Excluded { get; init; } = [];

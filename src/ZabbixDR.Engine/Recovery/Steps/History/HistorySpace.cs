@@ -5,13 +5,14 @@ namespace ZabbixDR.Engine.Recovery.Steps.History;
 
 /// <summary>Checks the disk space for the script, and compresses the chunks that it has completed.</summary>
 /// <param name="tables">The tables of values.</param>
-/// <param name="after">The Unix time from which values are carried.</param>
+/// <param name="after">The Unix time from which values are carried, unless earlier ones are missing too.</param>
 /// <param name="guard">The guard of these tables.</param>
 /// <param name="compression">Compresses their chunks.</param>
 internal sealed class HistorySpace(
     IReadOnlyList<ValueTable> tables, long after, DiskGuard guard, ChunkCompression compression)
 {
-    private long _day = after / CompressionPolicy.Day;
+    private long _after = after;
+    private long _day;
 
     /// <summary>The space for the missing history. It goes hour by hour, so each table has a chunk open.</summary>
     public static DiskNeed NeedOf(IEnumerable<ValueTable> tables, IReadOnlyList<HistoryOutput.MissingDay> missing)
@@ -35,11 +36,12 @@ internal sealed class HistorySpace(
         {
             if (space.Slice is not { } slice)
             {
+                _after = space.Days.Select(one => (long)one.Day * CompressionPolicy.Day).Append(_after).Min();
                 await guard.RequireAsync(NeedOf(tables, space.Days), cancellation).ConfigureAwait(false);
                 return 0;
             }
 
-            if (space.Next / CompressionPolicy.Day is { } day && day > _day)
+            if (space.Next / CompressionPolicy.Day is { } day && day > Math.Max(_day, _after / CompressionPolicy.Day))
             {
                 _day = day;
                 await CompressAsync(tables.Where(table => !table.IsTrend), space.Next, cancellation)
@@ -61,7 +63,7 @@ internal sealed class HistorySpace(
     {
         foreach (var table in some)
         {
-            await compression.RunAsync(table, (after, long.MaxValue), next, cancellation).ConfigureAwait(false);
+            await compression.RunAsync(table, (_after, long.MaxValue), next, cancellation).ConfigureAwait(false);
         }
     }
 }

@@ -64,6 +64,7 @@ public sealed class RestoreHistoryTests(LabFixture fixture) : HistoryGround(fixt
             SET ROLE zabbix;
             CREATE TABLE "made later" PARTITION OF history_str FOR VALUES FROM ({now}) TO ({now + 86400});
             INSERT INTO history SELECT {real}, {now} - 10 - 20 * n, 1e300, 0 FROM generate_series(1, 999) n;
+            INSERT INTO history SELECT {real}, {now} - 3600 * n - 1, n, 0 FROM generate_series(6, 60) n; -- a backlog
             INSERT INTO history_uint SELECT {second}, {now} - n / 100, n, n FROM generate_series(1, {Many}) n;
             INSERT INTO history_str VALUES ({text}, {now} + 5, E'größe\t\\.\n\\.\n', 0);
             INSERT INTO history_log (itemid, clock, value) VALUES ({log}, {now} + 5, 'a line');

@@ -48,7 +48,8 @@ done
 # An attempt that was interrupted may have written values that Zabbix does not know yet.
 unfinished=$data/zabbixdr.history-unfinished
 if [ -e "$unfinished" ]; then was_unfinished=true; else was_unfinished=false; fi
-: >"$unfinished"
-psql -XAtq -v ON_ERROR_STOP=1 -v "was_unfinished=$was_unfinished" -d "$primary" -f settings.sql -f carry-history.sql
+: >>"$unfinished"
+psql -XAtq -v ON_ERROR_STOP=1 -v "was_unfinished=$was_unfinished" -v "unfinished=$unfinished" \
+    -v "reached=$(cat -- "$unfinished")" -d "$primary" -f settings.sql -f carry-history.sql
 : >"$data/zabbixdr.history-carried"
 if [ -e finished ]; then rm -- "$unfinished"; fi

@@ -1,6 +1,7 @@
 -- Carries history and trends from the kept data into this database, the primary's. "sh ask-kept" runs question.sql in
 -- the kept data. psql has no loops: a query writes a line for each turn into turns.sql.
--- Variables of psql: schema, Zabbix's schema; settings, HistoryScript's JSON; was_unfinished.
+-- Variables of psql: schema, Zabbix's schema; settings, HistoryScript's JSON; was_unfinished; unfinished, the file of
+-- an attempt that has not ended; reached, the time in it from which that attempt carried values, or empty.
 -- Lines of output: progress|FRACTION|TEXT, unmatched|PATTERN, partition|NAME, restart, unpaired|JSON, result|JSON,
 -- and space|JSON, which waits for an answer.
 
@@ -19,8 +20,10 @@ CREATE PROCEDURE pg_temp.fail(reason text) LANGUAGE plpgsql AS $$ BEGIN RAISE EX
 SELECT $$CALL pg_temp.fail('another command carries history into this database')$$
 WHERE NOT pg_try_advisory_lock(hashtextextended('zabbixdr history', 0)) \gexec
 
-SELECT "After" AS after, "Target" AS target, "MayRestart" AS may_restart, "RowBytes" AS row_bytes
-FROM json_to_record(:'settings') AS settings ("After" int, "Target" int, "MayRestart" bool, "RowBytes" int) \gset
+SELECT greatest(least("After", nullif(:'reached', '')::int), "Earliest") AS after, "Earliest" AS earliest,
+    "Target" AS target, "MayRestart" AS may_restart, "RowBytes" AS row_bytes
+FROM json_to_record(:'settings')
+    AS settings ("After" int, "Earliest" int, "Target" int, "MayRestart" bool, "RowBytes" int) \gset
 
 -- A table from before Zabbix 3.2 may have a dropped column before itemid.
 CREATE TEMP TABLE value_tables AS
@@ -50,6 +53,8 @@ CREATE TEMP TABLE log_ends (name text, new bigint, last int);
 SELECT format('\set name %s \set first %s \set next %s \i compare-history.sql', name, first, next)
 FROM periods WHERE NOT is_trend ORDER BY first, name \g turns.sql
 \i turns.sql
+\i compare-backlog.sql
+SELECT :after \g :unfinished
 SELECT coalesce(sum(bytes), 0) AS rest, 0 AS allowed, now() AS checked FROM pieces \gset
 SELECT :rest > 0 AS is_missing \gset
 \if :is_missing
@@ -93,6 +98,7 @@ SELECT :was_unfinished OR EXISTS (SELECT FROM written WHERE rows > 0) AS has_wri
 SELECT 'unpaired|' || json_build_object('Host', host, 'Key', key_, 'ItemId', old, 'Reason', reason, 'Rows', sum(rows))
 FROM missed JOIN pairs USING (old) GROUP BY old, host, key_, reason ORDER BY host, key_;
 SELECT 'result|' || json_build_object(
+    'After', to_timestamp(:after),
     'Items', (SELECT count(new) FROM pairs),
     'Values', coalesce(sum(rows) FILTER (WHERE NOT is_trend), 0),
     'Trends', coalesce(sum(rows) FILTER (WHERE is_trend), 0),
