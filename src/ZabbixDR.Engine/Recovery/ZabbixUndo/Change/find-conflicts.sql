@@ -15,10 +15,11 @@ SELECT format(
     relation, (SELECT string_agg(format('now.%1$I = sought.%1$I', name), ' AND ') FROM unnest(columns) name), relname)
 FROM tables JOIN primary_keys USING (relname) WHERE relname IN (SELECT relname FROM present) \gexec
 
--- The columns that do not have their old value.
+-- The columns that do not have their old value. A label is slow, so only the rows that a message may name get one.
 INSERT INTO fields
 SELECT id, deleted.relname, key, name, deleted.content->name AS old, present.content->name <> new AS is_conflict,
-    pg_temp.full_label(deleted.relname, present.content) AS label
+    CASE WHEN present.content->name <> new OR deleted.relname IN ('users', 'token', 'usrgrp')
+        THEN pg_temp.full_label(deleted.relname, present.content) END AS label
 FROM changes JOIN chosen USING (id) JOIN deleted USING (id) JOIN old_keys USING (id, relname)
     JOIN present USING (relname, key)
 WHERE present.content->name <> deleted.content->name;

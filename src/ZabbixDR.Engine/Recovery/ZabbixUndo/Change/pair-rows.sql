@@ -4,7 +4,9 @@ INSERT INTO primary_keys
 SELECT relname::text, array_agg(attname::text) AS columns
 FROM pg_class JOIN pg_constraint ON conrelid = pg_class.oid AND contype = 'p'
     JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey)
-WHERE relnamespace = quote_ident(:'schema')::regnamespace GROUP BY relname;
+WHERE relnamespace = quote_ident(:'schema')::regnamespace
+    AND relname IN (SELECT relname FROM deleted UNION SELECT relname FROM inserted)
+GROUP BY relname;
 UPDATE inserted SET key = coalesce((
     SELECT jsonb_object_agg(name, content->name) FROM primary_keys, unnest(columns) name
     WHERE primary_keys.relname = inserted.relname), content);
