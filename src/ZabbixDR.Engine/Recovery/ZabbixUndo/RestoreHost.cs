@@ -81,9 +81,11 @@ public static class RestoreHost
             ? 0
             : await new AuditLog(writer.Primary, writer.Server, writer.Schema)
                 .EstimateObjectsAsync(deletions, cancellation).ConfigureAwait(false);
+        var downtime = new UndoDowntime(objects);
         return await new ZabbixUndo<ZabbixHostRestore>(source, parts, (part, time) => ResultOf(writer, part, time))
             .PlanAsync(
-                copy => Ask(source, mistakes, objects, [.. notes, .. copy]), mayHaveValues: true, clock, cancellation)
+                copy => Ask(source, mistakes, downtime, [.. notes, .. copy]), downtime, mayHaveValues: true, clock,
+                cancellation)
             .ConfigureAwait(false);
     }
 
@@ -134,7 +136,7 @@ public static class RestoreHost
     }
 
     private static UserQuestion Ask(
-        UndoSource source, IReadOnlyList<HostMistake> mistakes, int objects, QuestionPart[] copy)
+        UndoSource source, IReadOnlyList<HostMistake> mistakes, UndoDowntime downtime, QuestionPart[] copy)
     {
         var deletions = mistakes.SelectMany(mistake => mistake.Deletions).ToList();
         var actions = mistakes.Where(mistake => mistake.Deletions.Count == 0).Select(mistake => mistake.Action);
@@ -161,7 +163,7 @@ public static class RestoreHost
                 new("Before", before),
                 .. copy,
                 new("Into", $"database {source.Writer.Server.Database} on {source.Writer.Primary.Name}"),
-                .. QuestionPart.Essentials("nothing", "all later changes", UndoDowntime.Of(objects), rollback),
+                .. QuestionPart.Essentials("nothing", "all later changes", downtime.Text, rollback),
             ],
         };
     }

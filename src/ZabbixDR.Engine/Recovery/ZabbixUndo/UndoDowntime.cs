@@ -2,14 +2,18 @@ using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.ZabbixUndo;
 
-/// <summary>Says how long an undo locks Zabbix's configuration, if that is long enough to notice.</summary>
-internal static class UndoDowntime
+/// <summary>How long an undo, or its preview, locks Zabbix's configuration.</summary>
+/// <param name="Objects">The number of objects that the undone transactions have changed.</param>
+internal sealed record UndoDowntime(long Objects)
 {
     // As on the large lab, with two cores.
     private const int ObjectsPerSecond = 1_000;
 
-    /// <param name="objects">The number of entries that the undone transactions have in the audit log.</param>
-    public static string Of(int objects) => objects / ObjectsPerSecond is >= 2 and var seconds
-        ? $"Zabbix keeps running, but its writes to the configuration wait for about {seconds} s"
+    public bool IsNoticeable => Seconds >= 2;
+
+    public string Text => IsNoticeable
+        ? $"Zabbix keeps running, but its writes to the configuration wait for about {Seconds} s"
         : PlanOutline.NoDowntime;
+
+    private long Seconds => Objects / ObjectsPerSecond;
 }

@@ -31,6 +31,9 @@ public sealed class ZabbixUndo<T>
     /// <summary>The one question for all transactions.</summary>
     public UserQuestion Question { get; private set; } = null!;
 
+    /// <summary>Whether Zabbix's writes to its configuration will wait for seconds, even for a preview.</summary>
+    public bool HoldsUpZabbix { get; private set; }
+
     /// <summary>A result for each transaction, the newest first.</summary>
     public IEnumerable<T> Results => _parts.Select(part => _describe(part, _elapsed));
 
@@ -105,8 +108,10 @@ public sealed class ZabbixUndo<T>
 
     /// <summary>Plans the first copy, and makes the question from its description. Changes nothing.</summary>
     internal async Task<ZabbixUndo<T>> PlanAsync(
-        Func<QuestionPart[], UserQuestion> ask, bool mayHaveValues, ElapsedTimer clock, CancellationToken cancellation)
+        Func<QuestionPart[], UserQuestion> ask, UndoDowntime downtime, bool mayHaveValues, ElapsedTimer clock,
+        CancellationToken cancellation)
     {
+        HoldsUpZabbix = downtime.IsNoticeable;
         var copy = _configuration?.Copy ?? await _values.DescribeCopyAsync(cancellation).ConfigureAwait(false);
         _plan = await copy.PlanAsync(cancellation).ConfigureAwait(false);
         var values = _source.Options.SkipsValues
@@ -120,7 +125,12 @@ public sealed class ZabbixUndo<T>
         {
             Question = new($"Preview: {Question.Text}", "Make the copy for it?")
             {
-                Parts = [.. TemporaryCopy.Describe(_plan), new("Writes", "nothing to Zabbix's database")],
+                Parts =
+                [
+                    .. TemporaryCopy.Describe(_plan),
+                    new("Writes", "nothing to Zabbix's database"),
+                    new("Downtime", HoldsUpZabbix ? [downtime.Text] : []),
+                ],
             };
         }
 

@@ -138,11 +138,7 @@ public sealed class RestoreZabbixHostCommand : ZabbixUndoCmdlet
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        var undo = await PrepareAsync(cancellation);
-        if (AskToChange(undo.Question) is { } permit)
-        {
-            await UndoAsync(undo, permit, "Bring Zabbix hosts back", cancellation);
-        }
+        await UndoAsync(await PrepareAsync(cancellation), "Bring Zabbix hosts back", cancellation);
     }
 
     private static HostName Parse(string name) => WildcardPattern.ContainsWildcardCharacters(name)

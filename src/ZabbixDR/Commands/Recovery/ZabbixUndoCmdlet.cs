@@ -13,6 +13,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <summary>A cmdlet that undoes transactions of Zabbix from a copy of the database.</summary>
 public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
 {
+    private bool _holdsUpZabbix;
+
     /// <summary>Brings back only the configuration. Values that Zabbix has deleted stay deleted.</summary>
     [Parameter]
     public SwitchParameter SkipValues { get; set; }
@@ -27,7 +29,8 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
     /// <summary>
     /// Makes the copy, writes nothing, and returns what would change: each field with its current value and the one
     /// that would come back, and the conflicts. Secrets are masked. Like a drill, it asks for confirmation only with
-    /// -Confirm, or if $ConfirmPreference is Medium or Low.
+    /// -Confirm, or if $ConfirmPreference is Medium or Low. It also asks if the change has 2,000 objects or more,
+    /// because Zabbix's writes to the configuration then wait for seconds.
     /// </summary>
     [Parameter]
     public SwitchParameter Preview { get; set; }
@@ -91,7 +94,7 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
         }
     }
 
-    internal override ConfirmImpact? LowerImpact => Preview ? ConfirmImpact.Medium : null;
+    internal override ConfirmImpact? LowerImpact => Preview && !_holdsUpZabbix ? ConfirmImpact.Medium : null;
 
     private protected UndoOptions Options() => new(
         ICopyParameters.Apply(this, new CopyRequest { IsFull = FullCopy, Set = BackupSet, Repository = Repository }))
@@ -102,9 +105,14 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
         RenamesNewHost = RenameNewHost,
     };
 
-    private protected async Task UndoAsync<T>(
-        ZabbixUndo<T> undo, ChangePermit permit, string activity, CancellationToken cancellation)
+    private protected async Task UndoAsync<T>(ZabbixUndo<T> undo, string activity, CancellationToken cancellation)
     {
+        _holdsUpZabbix = undo.HoldsUpZabbix;
+        if (AskToChange(undo.Question) is not { } permit)
+        {
+            return;
+        }
+
         using var progress = Progress(activity);
         var operation = new Operation(permit, progress, Messages());
         if (Preview)
@@ -136,7 +144,8 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
         WriteObject(undo.Results.ToList(), enumerateCollection: true);
         if (undo.HasAddedValues)
         {
-            Say("Graphs show the restored values now. Triggers and calculated items read the server's value cache. "
+            Say((failure is null ? "Graphs show the restored values now." : "Only a part of the values is back.")
+                + " Triggers and calculated items read the server's value cache. "
                 + "If they need these values, restart the active Zabbix server.");
         }
         else if (undo.WhyNothing is { } why)

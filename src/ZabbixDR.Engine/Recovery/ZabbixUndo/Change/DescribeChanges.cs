@@ -53,8 +53,14 @@ internal sealed class DescribeChanges(ZabbixWriter writer, UndoOptions options, 
                 var change = new DiscoveryDeletions(writer.Tables).DeletedOnlyDiscovered(found)
                     ? one.Change with { IsOfDiscovery = true }
                     : one.Change;
-                var tables = (found?.Changes ?? []).Select(writer.Tables.NameOf).OfType<string>();
-                change = change with { Tables = [.. tables.Where(TableKinds.IsConfiguration).Distinct()] };
+                var tables = (found?.Changes ?? [])
+                    .Where(table => writer.Tables.NameOf(table) is { } name && TableKinds.IsConfiguration(name))
+                    .ToList();
+                change = change with
+                {
+                    Tables = [.. tables.Select(table => writer.Tables.NameOf(table)!).Distinct()],
+                    MostRows = tables.Max(table => (long?)table.Updated + Math.Max(table.Inserted, table.Deleted)) ?? 0,
+                };
                 var values = ValuesOf(one);
                 change = change with { MayBeOfValues = values is not null, DeletedRows = found?.Deleted ?? 0 };
                 parts.Add(new(change, path) { HasConfiguration = hasConfiguration, Values = values });

@@ -48,8 +48,10 @@ public static class UndoChange
         }
 
         var mayHaveValues = changes.Exists(change => change.MayHaveLostValues);
+        var downtime = new UndoDowntime(changes.Sum(change => Math.Max(change.Entries.Count, change.MostRows)));
         return await new ZabbixUndo<ZabbixChangeUndo>(source, parts, (part, time) => ResultOf(writer, part, time))
-            .PlanAsync(copy => Ask(parts, changes, [renames, .. copy]), mayHaveValues, clock, cancellation)
+            .PlanAsync(
+                copy => Ask(parts, changes, downtime, [renames, .. copy]), downtime, mayHaveValues, clock, cancellation)
             .ConfigureAwait(false);
     }
 
@@ -103,7 +105,8 @@ public static class UndoChange
     private static IReadOnlyList<string> ActionsOf(UndoPart part) =>
         part.HasConfiguration ? ChangeOf(part).Actions : [ChangeOf(part).ValuesAction];
 
-    private static UserQuestion Ask(List<UndoPart> parts, List<ZabbixChange> changes, QuestionPart[] copy)
+    private static UserQuestion Ask(
+        List<UndoPart> parts, List<ZabbixChange> changes, UndoDowntime downtime, QuestionPart[] copy)
     {
         var users = parts.Select(ChangeOf).SelectMany(change => change.Entries.Concat(change.Cleared))
             .Select(one => one.Entry.User).Distinct().ToList();
@@ -126,7 +129,7 @@ public static class UndoChange
             ? QuestionPart.Essentials("nothing", "all other values", PlanOutline.NoDowntime, "none: added values stay")
             : QuestionPart.Essentials(
                 $"what {these} changed", "all later changes, unless -Force overwrites a conflict",
-                UndoDowntime.Of(changes.Sum(change => change.Entries.Count)),
+                downtime.Text,
                 "a failure before the commit changes nothing. Afterwards, you can repeat the change in Zabbix");
         return new($"{headline} {parts[^1].Path.CommittedAt:u}", question)
         {

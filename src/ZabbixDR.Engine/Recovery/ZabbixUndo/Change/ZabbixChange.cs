@@ -84,6 +84,9 @@ internal sealed record ZabbixChange : IMistake
     /// <summary>The tables of the configuration that the WAL shows as changed.</summary>
     public IReadOnlyList<string> Tables { get; init; } = [];
 
+    /// <summary>The most rows that the WAL shows as changed in one of these tables.</summary>
+    public long MostRows { get; init; }
+
     // A mass update of hosts logs at most their groups, and a link to a template has no entry.
     private IEnumerable<string> Unexplained => Tables.Where(table => Entries.Count == 0
         || (table is "host_tag" or "hostmacro" or "host_inventory" or "interface" or "hosts_templates"
