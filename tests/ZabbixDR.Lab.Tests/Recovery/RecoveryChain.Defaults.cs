@@ -14,7 +14,7 @@ public abstract partial class RecoveryChain
 
         await RequireServiceAsync(lostAfter: kept);
         Assert.Equal(["session", "token"], await zabbix.ListAccessAsync());
-        Assert.Equal("0,1,7|0|0|0", await zabbix.DescribeAsync());
+        Assert.Equal("0,1,2,3,7|0|0|0", await zabbix.DescribeAsync());
         Assert.Contains(result.ToDo, task => task.Contains("recovered deleted token", StringComparison.Ordinal));
         await FollowAdviceAsync(zabbix);
     }
@@ -58,7 +58,7 @@ public abstract partial class RecoveryChain
         Run($"Restore-DrCluster {leader} -TargetTime '{target:O}'");
 
         await RequireServiceAsync(lostAfter: kept);
-        Assert.Equal("0,1,7|0|0|0", await zabbix.DescribeAsync());
+        Assert.Equal("0,1,2,3,7|0|0|0", await zabbix.DescribeAsync());
     }
 
     private async Task FollowAdviceAsync(BusyZabbix zabbix)

@@ -70,6 +70,10 @@ internal sealed class BusyZabbix(TwoSiteLab lab, string name)
         await SendAsync("0");
         await UntilAsync($"count(*) = 1 FROM history_uint WHERE itemid = {_item} AND value = 0");
         await QueryAsync($"DELETE FROM history_uint WHERE itemid = {_item} AND value = 7");
+
+        // A proxy delivers a backlog of more than a day.
+        await QueryAsync($"INSERT INTO history_uint SELECT {_item}, extract(epoch FROM now()) - n * 36000, n, 0 "
+            + "FROM generate_series(2, 3) n");
     }
 
     /// <summary>The sessions, tokens and passwords that Zabbix's API accepts.</summary>
