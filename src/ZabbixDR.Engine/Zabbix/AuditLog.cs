@@ -86,12 +86,13 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
     }
 
     /// <summary>Reads what users have added, updated and deleted since a time. The server has no address.</summary>
-    public Task<(IReadOnlyList<DetailedAuditEntry> Entries, bool IsOff)> OfUsersAsync(
+    public async Task<(IReadOnlyList<DetailedAuditEntry> Entries, bool IsOff)> OfUsersAsync(
         DateTimeOffset since, CancellationToken cancellation)
     {
         var condition = string.Create(
             CultureInfo.InvariantCulture, $"clock >= {since.ToUnixTimeSeconds()} AND action <= 2 AND ip <> ''");
-        return QueryAsync(condition, "NULL", withDetails: true, cancellation);
+        var read = await QueryAsync(condition, "NULL", withDetails: true, cancellation).ConfigureAwait(false);
+        return (read.Entries, read.Logged == "off");
     }
 
     /// <summary>How many objects went with some deleted hosts, if each host of a request had as many.</summary>
@@ -120,25 +121,25 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
 
     private async Task<AuditEntries> ReadAsync(string condition, string transactions, CancellationToken cancellation)
     {
-        var (entries, isOff) = await QueryAsync(condition, transactions, withDetails: false, cancellation)
+        var (entries, logged) = await QueryAsync(condition, transactions, withDetails: false, cancellation)
             .ConfigureAwait(false);
-        return new AuditEntries([.. entries.Select(one => one.Entry)], isOff);
+        return new AuditEntries([.. entries.Select(one => one.Entry)], IsOff: logged == "off", OmitsServer: logged == "users");
     }
 
-    private async Task<(IReadOnlyList<DetailedAuditEntry> Entries, bool IsOff)> QueryAsync(
+    private async Task<(IReadOnlyList<DetailedAuditEntry> Entries, string Logged)> QueryAsync(
         string condition, string transactions, bool withDetails, CancellationToken cancellation)
     {
         var variables = $"SELECT {SqlText.Literal(condition)} AS condition, "
             + $"{SqlText.Literal(transactions)} AS transactions, '{withDetails}' AS with_details \\gset\n";
-        var (entries, texts, isOff) = (new List<DetailedAuditEntry>(), new Dictionary<string, string>(), false);
+        var (entries, texts, logged) = (new List<DetailedAuditEntry>(), new Dictionary<string, string>(), "");
         await new OwnerQuery(primary, server, schema)
             .RunAsync("the search in Zabbix's audit log", variables + s_script, Add, cancellation)
             .ConfigureAwait(false);
-        return (entries, isOff);
+        return (entries, logged);
 
         void Add(string line)
         {
-            isOff |= line == "false";
+            logged = line is "off" or "users" ? line : logged;
             if (line.StartsWith('{'))
             {
                 var entry = JsonSerializer.Deserialize<ZabbixAuditEntry>(SafeText.OfJson(line))!;
@@ -168,4 +169,5 @@ internal sealed record DetailedAuditEntry(ZabbixAuditEntry Entry, string Details
 /// <summary>Entries of Zabbix's audit log.</summary>
 /// <param name="Entries">The entries, oldest first.</param>
 /// <param name="IsOff">Whether the log is switched off now.</param>
-internal sealed record AuditEntries(IReadOnlyList<ZabbixAuditEntry> Entries, bool IsOff);
+/// <param name="OmitsServer">Whether it has only what users do, because "Log system actions" is off now.</param>
+internal sealed record AuditEntries(IReadOnlyList<ZabbixAuditEntry> Entries, bool IsOff, bool OmitsServer);

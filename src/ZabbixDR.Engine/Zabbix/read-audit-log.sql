@@ -1,5 +1,5 @@
 -- Makes the query for OwnerQuery that prints entries of Zabbix's audit log as JSON, a line for each, after a
--- line that says whether the log is on.
+-- line that says what is logged: all, users (not what the server does by itself), or off.
 -- Variables of psql: schema, Zabbix's schema; condition, on the columns of auditlog; transactions, an array or NULL;
 -- with_details.
 SELECT oid AS log, oid::regclass AS relation, relowner::regrole AS owner
@@ -18,17 +18,18 @@ SELECT concat_ws(' UNION ALL ', 'SELECT NULL::text, NULL::bigint', string_agg(
     AS numbers
 FROM parts JOIN pg_class USING (oid) WHERE relam = (SELECT oid FROM pg_am WHERE amname = 'heap') \gset
 
--- The switch is a column of table config, and a row of table settings since Zabbix 7.4.
+-- The switches are columns of table config, and rows of table settings since Zabbix 7.4.
 SELECT coalesce(min(format(CASE relname
-        WHEN 'config' THEN 'SELECT min(auditlog_enabled) FROM %s'
-        ELSE 'SELECT min(value_int) FROM %s WHERE name = ''auditlog_enabled''' END, oid::regclass)), 'SELECT NULL::int')
-    AS switch
+        WHEN 'config' THEN 'SELECT to_jsonb(config) FROM %s config LIMIT 1'
+        ELSE 'SELECT jsonb_object_agg(name, value_int) FROM %s' END, oid::regclass)), 'SELECT NULL::jsonb') AS switches
 FROM pg_class JOIN pg_attribute ON attrelid = oid
 WHERE relnamespace = quote_ident(:'schema')::regnamespace AND relkind = 'r'
     AND (relname, attname) IN (('config', 'auditlog_enabled'), ('settings', 'value_int')) \gset
 
 SELECT format($$
-    SELECT coalesce(((%s) = 1)::text, 'null')
+    SELECT CASE '0'::text WHEN switches->>'auditlog_enabled' THEN 'off' WHEN switches->>'auditlog_mode' THEN 'users'
+        ELSE 'all' END
+    FROM (SELECT (%s)) _ (switches)
     UNION ALL (
         SELECT json_build_object(
             'Time', to_timestamp(clock), 'User', username, 'Address', ip, 'Action', action, 'Resource', resourcetype,
@@ -36,4 +37,4 @@ SELECT format($$
             'Details', CASE WHEN %s AND action = 1 THEN details ELSE '' END)::text
         FROM %s LEFT JOIN (%s) numbers (auditid, xid) USING (auditid)
         WHERE %s AND coalesce(xid = ANY (%s::bigint[]), true) ORDER BY clock, auditid)
-    $$, :'switch', :'with_details', :'relation', :'numbers', :'condition', :'transactions') AS query \gset
+    $$, :'switches', :'with_details', :'relation', :'numbers', :'condition', :'transactions') AS query \gset

@@ -30,10 +30,17 @@ internal sealed class AuditSearch(
     /// <summary>The entries that the search asks for; null if they cannot tell which WAL is needed.</summary>
     /// <param name="timeline">The timeline that is searched.</param>
     /// <param name="cancellation">Ends the wait.</param>
+    /// <exception cref="DrException"><c>DiscoveryNotLogged</c>.</exception>
     public async Task<List<ZabbixAuditEntry>?> SoughtAsync(int timeline, CancellationToken cancellation)
     {
         // After a failure all WAL is read. The log is then asked again, and a warning tells a second failure.
         var (log, _) = await DrException.TryAsync(AskAsync).ConfigureAwait(false);
+        if (search.IncludeDiscovery && _related.Count == 0 && log is { OmitsServer: true }
+            && log.Entries.Any(one => IsWithin(one) && DiscoveryRuleChanges.IsChange(one) && search.Matches(one)))
+        {
+            throw DiscoveryNotLogged();
+        }
+
         return log is { IsOff: false } && timeline == _timeline ? [.. log.Entries.Where(IsSought)] : null;
 
         async Task<AuditEntries> AskAsync()
@@ -42,8 +49,7 @@ internal sealed class AuditSearch(
             var read = await Log
                 .OfPatternsAsync(search.NamePatterns, search.UserPatterns, search.After, search.Before, cancellation)
                 .ConfigureAwait(false);
-            var within = read.Entries.Where(one => one.Time.AddSeconds(1) > search.After && one.Time <= search.Before)
-                .ToList();
+            var within = read.Entries.Where(IsWithin).ToList();
             if (within.Exists(DiscoveryDeletions.IsOfServer))
             {
                 var rules = within.Where(DiscoveryRuleChanges.IsChange).Select(entry => entry.ResourceId!.Value);
@@ -97,6 +103,19 @@ internal sealed class AuditSearch(
 
     // An entry of discovery gets the number of another transaction on its way.
     private static ZabbixAuditEntry Unplaced(ZabbixAuditEntry entry) => entry with { Xid = null };
+
+    /// <error>-IncludeDiscovery cannot find the deletions, because Zabbix does not log what discovery does.</error>
+    private DrException DiscoveryNotLogged() => DrException.Of(
+        DrErrorKind.NotFound,
+        null,
+        "Searching for what discovery has deleted",
+        "an LLD rule was changed, but \"Log system actions\" is off in Zabbix, so discovery leaves no audit entries. "
+            + "If only the change is undone, the deleted objects are created again without their history",
+        "Search for the change with -All instead of -IncludeDiscovery. Pipe it into Undo-ZabbixChange together with "
+            + $"the deletions: Find-PgRecoveryTarget -After '{search.After:u}' -Table items, hosts, hstgrp");
+
+    private bool IsWithin(ZabbixAuditEntry entry) =>
+        entry.Time.AddSeconds(1) > search.After && entry.Time <= search.Before;
 
     private bool HasSought(PgWalTransaction transaction) => transaction.Audit.Any(IsSought);
 

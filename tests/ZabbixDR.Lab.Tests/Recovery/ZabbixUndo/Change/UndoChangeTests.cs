@@ -167,6 +167,35 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
+    public async Task Without_entries_of_discovery_the_search_stops_and_its_advice_brings_the_items_back()
+    {
+        Assert.SkipWhen(await _frontend.IsZabbix6Async(), "Zabbix 6.0 always logs discovery.");
+        const string Data = """[{"{#Q}":"a"},{"{#Q}":"b"}]""";
+        const string Items = "FROM items WHERE key_ ~ '^queue' AND flags = 4";
+        const string Hosts = "FROM hosts WHERE host ~ '^vm-.$'";
+        await _frontend.AskAsync("settings.update", """{"auditlog_mode":0}""");
+        var rule = await BusyHosts.CreateQueueRuleAsync(_frontend);
+        await Trapper.SendAsync(Lab, "lld01", "queues", Data);
+        await WaitForAsync($"SELECT count(*) = 2 {Hosts}");
+        var ids = await QueryAsync($"SELECT itemid {Items} UNION SELECT hostid {Hosts} ORDER BY 1");
+        var search = $"Find-PgRecoveryTarget '{DateTimeOffset.UtcNow:O}' -Name Queues -ArchiveWal";
+        await _frontend.AskAsync(
+            "discoveryrule.update",
+            $$"""{"filter":{"evaltype":0,"conditions":[{"macro":"{#Q}","value":"a"}]},"itemid":"{{rule}}"}""");
+        await Trapper.SendAsync(Lab, "lld01", "queues", Data);
+        await WaitForAsync($"SELECT count(*) = 1 {Hosts}");
+
+        var refusal = fixture.Session.Run($"{search} -IncludeDiscovery").SingleError;
+        Assert.StartsWith("DiscoveryNotLogged,", refusal.FullyQualifiedErrorId, StringComparison.Ordinal);
+        var advice = refusal.Exception.Message.Split("the deletions: ")[1].Split('\n')[0];
+        fixture.Session.Run($"@({search} -All; {advice}) | {Undo}").Require();
+
+        Assert.Equal(ids, await QueryAsync($"SELECT itemid {Items} UNION SELECT hostid {Hosts} ORDER BY 1"));
+        await Lab.ResetAsync();
+    }
+
+    [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_running_proxy_collects_for_a_restored_item()
     {
         const string ProxyProcess = "systemctl show --value -p MainPID zabbix-proxy";
