@@ -18,7 +18,9 @@ if [ "$(setting dynamic_library_path)" = '$libdir' ] && libraries=$("$bin/pg_con
         [ -e "$libraries/$name" ] || [ -e "$libraries/$name.so" ] || refuse "the preloaded library $name is not installed"
     done
 fi
-if [ "$(setting ssl)" = on ]; then
+# Since PostgreSQL 19, entries in pg_hosts.conf replace these settings (be_tls_init in be-secure-openssl.c).
+has_hosts() { [ "$(setting ssl_sni)" = on ] && grep -qsvE '^[[:space:]]*(#|$)' -- "$(setting hosts_file)"; }
+if [ "$(setting ssl)" = on ] && ! has_hosts; then
     for file in "$(setting ssl_cert_file)" "$(setting ssl_key_file)"; do
         case $file in /*) [ -r "$file" ] || refuse "ssl is on, but $file cannot be read" ;; esac
     done

@@ -269,6 +269,26 @@ public sealed class SingleServerScriptTests : IDisposable
         Assert.Equal(finding, printed.Replace($"{Old}/pg_hba.conf", "FILE"));
     }
 
+    [Theory]
+    [InlineData("on", "# comment\n* a.crt a.key\n", false)]
+    [InlineData("on", " # comment\r\n\r\n", true)]
+    [InlineData("off", "* a.crt a.key\n", true)]
+    public async Task A_missing_certificate_is_not_needed_if_pg_hosts_replaces_it(string sni, string hosts, bool isUsed)
+    {
+        Write(Old, "local all all peer\n", "pg_hba.conf", "postgresql.conf");
+        Write(Old, hosts, "pg_hosts.conf");
+        Program("postgres", $"""
+            case $4 in
+            ssl) echo on ;; ssl_sni) echo {sni} ;; ssl_cert_file) echo '{Old}/lost.crt' ;;
+            hba_file) echo '{Old}/pg_hba.conf' ;; hosts_file) echo '{Old}/pg_hosts.conf' ;;
+            esac
+            """);
+
+        var printed = await RunAsync("check-start.sh", _root, Old, Old, "false");
+
+        Assert.Equal(isUsed ? $"ssl is on, but {Old}/lost.crt cannot be read" : "", printed);
+    }
+
     private async Task<string> SaveWalAsync(
         string push, string database = Database, string timeline = "", string givenUp = "")
     {

@@ -41,7 +41,7 @@ internal sealed class PatroniConnections : LoginCheck
             var own = file.Value ?? throw file.Unknown!;
             var others = files.Where(one => one.Node != node.Name)
                 .Select(one => ToPatroni(state, node.Name, own, one));
-            var etcd = ToEtcd(state, own).ToList();
+            var etcd = ToEtcd(state, node.Name, own).ToList();
             var trials = await ServiceConnection.RunAsync(node, own.User, [.. etcd, .. others], cancellation)
                 .ConfigureAwait(false);
 
@@ -66,13 +66,16 @@ internal sealed class PatroniConnections : LoginCheck
             Down = NodeTrials.WhyDown(state, other.Node!, NodeRole.Postgres) ?? NotTried.Of(other.Fact.Unknown),
             Verifies = new(CapabilityKind.PatroniRequest, other.Node),
         };
-        var version = state.MemberOf(state.Server(node))?.PatroniVersion
-            ?? state.Members.Select(member => member.PatroniVersion).OfType<string>().FirstOrDefault();
-        var client = PatroniPeerClient.Of(own.Text, ProgramReading.Parse(version), url);
+        var client = PatroniPeerClient.Of(own.Text, VersionOn(state, node), url);
         return (trial, state.Patroni?.FailsafeMode is true ? client with { Path = "/failsafe" } : client);
     }
 
-    private static IEnumerable<(LoginTrial, ServiceConnection)> ToEtcd(DeploymentState state, PatroniOnNode own)
+    private static Version? VersionOn(DeploymentState state, string node) => ProgramReading.Parse(
+        state.MemberOf(state.Server(node))?.PatroniVersion
+        ?? state.Members.Select(member => member.PatroniVersion).OfType<string>().FirstOrDefault());
+
+    private static IEnumerable<(LoginTrial, ServiceConnection)> ToEtcd(
+        DeploymentState state, string server, PatroniOnNode own)
     {
         var section = EtcdSection(own);
         var isProxied = PatroniWords.IsTrue(own.Text(section, "use_proxies")) || own.Has(section, "proxy");
@@ -92,16 +95,18 @@ internal sealed class PatroniConnections : LoginCheck
                 Down = (target.Node is null ? null : NodeTrials.WhyDown(state, target.Node, NodeRole.Etcd))
                     ?? (state.Etcd.HasQuorum is false ? "etcd has no quorum" : null),
             },
-            EtcdClient(state.Topology.Patroni!, own, target.Url)));
+            EtcdClient(state.Topology.Patroni!, own, VersionOn(state, server), target.Url)));
 
         string? NodeAt(string url) => state.Nodes.FirstOrDefault(
             node => node.Node.Roles.Contains(NodeRole.Etcd) && node.IsCalled(new Uri(url).DnsSafeHost))?.Name;
     }
 
-    private static ServiceConnection EtcdClient(PatroniSettings patroni, PatroniOnNode own, string url) =>
+    internal static ServiceConnection EtcdClient(
+        PatroniSettings patroni, PatroniOnNode own, Version? version, string url) =>
         new(EtcdSection(own) == "etcd3" ? ConnectionKind.Etcd3 : ConnectionKind.Etcd2, url)
         {
-            Verifies = true,
+            Verifies = !IsTurnedOff(own, version, "verify"),
+            IgnoresHostName = IsTurnedOff(own, version, "verify_hostname"),
             CaFile = own.File.EtcdCaFile,
             CertFile = own.File.EtcdCertFile,
             KeyFile = own.File.EtcdKeyFile,
@@ -110,6 +115,11 @@ internal sealed class PatroniConnections : LoginCheck
                 : null,
             Path = DcsKeys.Folder(patroni).TrimEnd('/'),
         };
+
+    // Before 5.0, Patroni ignores these settings and always verifies (_configure_tls in dcs/etcd.py).
+    private static bool IsTurnedOff(PatroniOnNode own, Version? version, string key) =>
+        version is not { Major: < 5 }
+        && own.Text(EtcdSection(own), key)?.ToLowerInvariant() is "false" or "off" or "no" or "0";
 
     private static IEnumerable<string> ConfiguredEtcd(PatroniOnNode own)
     {

@@ -3,10 +3,10 @@ using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.Postgres;
 
@@ -21,7 +21,9 @@ internal sealed class ServiceCertificates : CertificateCheck
         SELECT name, coalesce(
             (SELECT file.setting FROM pg_file_settings file WHERE file.name = running.name ORDER BY seqno DESC LIMIT 1),
             setting)
-        FROM pg_settings running WHERE name IN ('ssl', 'ssl_cert_file', 'ssl_key_file', 'ssl_ca_file', 'data_directory')
+        FROM pg_settings running
+        WHERE name IN (
+            'ssl', 'ssl_cert_file', 'ssl_key_file', 'ssl_ca_file', 'ssl_sni', 'hosts_file', 'data_directory')
         """;
 
     private static readonly string[] s_users = ["superuser", "replication", "rewind"];
@@ -101,28 +103,24 @@ internal sealed class ServiceCertificates : CertificateCheck
             .ConfigureAwait(false)).ToDictionary(row => row.Name, row => row.Value);
         var (own, _) = state.Topology.Patroni is null ? default : await DrException
             .TryAsync(() => PatroniLogins.ReadAsync(state.Topology, node, stop)).ConfigureAwait(false);
-        if (!PatroniWords.IsTrue(Setting("ssl")))
+        var (dynamic, _) = own is null ? default : await DrException
+            .TryAsync(() => deployment.Patroni.GetConfigurationAsync(node, stop)).ConfigureAwait(false);
+        var tls = new PostgresTlsSettings(settings, own, dynamic);
+        if (!tls.IsOn)
         {
             return [];
         }
 
-        CertificateFile[] files =
-        [
-            new("server certificate", PathOf("ssl_cert_file"), PathOf("ssl_key_file")),
-            CertificateFile.Authority(PathOf("ssl_ca_file")),
-        ];
         var account = state.Topology.Postgres!.User;
+        var hosts = tls.HostsFile is { } path
+            ? await NodeFiles.ReadTextAsync(node, path, stop, account).ConfigureAwait(false)
+            : null;
+        var files = tls.Files(hosts);
         var served = NodeTrials.OwnAddressOf(state, state.Server(node.Name)) is { } address
             ? ServedAsync(node, account, "PostgreSQL", new(ConnectionKind.Certificate, $"postgres://{address}"), stop)
             : Task.FromResult<CertificateReading[]>([]);
         return await NodeTrials.AllAsync(served, CertificateReading.ReadAsync(node, "PostgreSQL", account, files, stop))
             .ConfigureAwait(false);
-
-        // Patroni writes its own parameters into the server's file when it starts.
-        string? Setting(string name) => own?.Text("postgresql", "parameters", name) ?? settings.GetValueOrDefault(name);
-
-        string? PathOf(string name) =>
-            Setting(name) is [not '/', ..] relative ? $"{settings["data_directory"]}/{relative}" : Setting(name);
     }
 
     private static async Task<CertificateReading[]> OfPoolerAsync(
