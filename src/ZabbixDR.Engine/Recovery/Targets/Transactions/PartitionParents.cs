@@ -52,25 +52,16 @@ internal sealed class PartitionParents(RelationNames names)
             await names.PrepareAsync([.. transaction.Lost, transaction.Made[0].File], cancellation)
                 .ConfigureAwait(false);
             LearnFromCompression(transaction);
-            if (RewrittenBy(transaction) is { } table)
+            if (RenewedBy(transaction) is { } table)
             {
                 _oldFiles.TryAdd(transaction.Lost[0], table);
             }
         }
     }
 
-    /// <summary>
-    /// The table, if a transaction did nothing but copy one into new files; else null. A rewrite first creates the
-    /// table's file, and last drops its old one, which the commit lists first. It drops one transient table.
-    /// </summary>
+    /// <summary>The table, if a transaction did nothing but copy one into new files; else null.</summary>
     public PgRelation? RewrittenBy(DumpedTransaction one) =>
-        one.Made is [var (file, _), ..] && one.Made.Count == one.Lost.Count && one.Made.All(made => made.IsFilled)
-        && one.Changed.All(rows => rows.File.IsInitial || one.Made.Skip(1).Any(toast => toast.File == rows.File))
-        && one.Changed.Where(rows => rows.File.Number == RelationFile.Types).Sum(rows => rows.Deleted)
-            == RelationFile.TypesOfTable
-        && (names.Find(file) ?? FormerOwnerOf(file)) is { Kind: 'r' or 'm' } table && table.Oid < file.Number
-            ? table
-            : null;
+        RenewedBy(one) is { } table && one.Changed.All(rows => rows.File != one.Made[0].File) ? table : null;
 
     /// <summary>The relation that had this file until it was rewritten; null if the WAL does not tell.</summary>
     public PgRelation? FormerOwnerOf(RelationFile file) => _oldFiles.GetValueOrDefault(file);
@@ -88,6 +79,17 @@ internal sealed class PartitionParents(RelationNames names)
 
     /// <summary>The one table that a transaction's relations belong to, by their OIDs; null if not known.</summary>
     public PgRelation? OnlyRootOf(uint xid) => _onlyRoots.GetValueOrDefault(xid);
+
+    // A rewrite first creates the table's file, and last drops its old one, which the commit lists first. It drops one
+    // transient table. REPACK (CONCURRENTLY) and ALTER TABLE write rows into the new file, not pages.
+    private PgRelation? RenewedBy(DumpedTransaction one) =>
+        one.Made is [var (file, _), ..] && one.Made.Count == one.Lost.Count && one.Made.All(made => made.IsFilled)
+        && one.Changed.All(rows => rows.File.IsInitial || one.Made.Any(made => made.File == rows.File))
+        && one.Changed.Where(rows => rows.File.Number == RelationFile.Types).Sum(rows => rows.Deleted)
+            == RelationFile.TypesOfTable
+        && (names.Find(file) ?? FormerOwnerOf(file)) is { Kind: 'r' or 'm' } table && table.Oid < file.Number
+            ? table
+            : null;
 
     private PgRelation? InCatalog(RelationFile file) => names.Find(file) ?? names.Find(file.Database, file.Number);
 

@@ -7,8 +7,8 @@ namespace ZabbixDR.Engine.Tests.Recovery.Targets.Transactions;
 /// <summary>Transactions of TimescaleDB's Community edition. Recorded/README.md has their statements.</summary>
 public sealed class CompressionTests
 {
-    private const string Old = "2.19.3";
-    private const string New = "2.29.2";
+    private const string Old = "timescaledb-2.19.3";
+    private const string New = "timescaledb-2.29.2";
 
     [Theory]
     [InlineData(Old, "history_text", 1220, 1222, 1223, 1225, 1228, 1230, 1237)]
@@ -61,7 +61,7 @@ public sealed class CompressionTests
 
     private static string[] Recorded(string version, string part) => File.ReadAllLines(Path.Combine(
         AppContext.BaseDirectory, "Recovery", "Targets", "Transactions", "Recorded",
-        $"timescaledb-{version}-{part}.txt"));
+        $"{version}-{part}.txt"));
 
     private static uint Oid(string text) => uint.Parse(text, CultureInfo.InvariantCulture);
 
@@ -76,7 +76,7 @@ public sealed class CompressionTests
         };
 
     // Before PostgreSQL 16, and soon after a row was written, the WAL has no image of pg_class that names an old file.
-    private static async Task<Dictionary<int, PgWalTransaction>> ReadAsync(string version)
+    internal static async Task<Dictionary<int, PgWalTransaction>> ReadAsync(string version)
     {
         var lines = Recorded(version, "wal").Select(WalDumpLine.Read)
             .Select(line => line is WalDumpLine.Found(var one) ? new WalDumpLine.Found(one with { Tables = [] }) : line)
