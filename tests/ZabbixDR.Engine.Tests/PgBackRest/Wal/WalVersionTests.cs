@@ -1,7 +1,10 @@
 using System.IO.Compression;
+using System.Runtime.CompilerServices;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Wal;
+using ZabbixDR.Engine.Recovery.Steps.SingleServer;
+using ZabbixDR.Engine.Runs.Prerequisites;
 
 namespace ZabbixDR.Engine.Tests.PgBackRest.Wal;
 
@@ -56,6 +59,16 @@ public sealed class WalVersionTests : IDisposable
             "newer than that of PostgreSQL 19",
             PgBackRestErrors.SegmentUnreadable("db", command, Run(command)).Message,
             StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(19, null)]
+    [InlineData(20, "WalFormatUnknown")]
+    public void Unarchived_WAL_is_saved_only_in_a_known_format(int version, string? refusal)
+    {
+        var step = (SaveWal)RuntimeHelpers.GetUninitializedObject(typeof(SaveWal));
+
+        Assert.Equal(refusal, Assert.Single(step.Needs().OfType<WalFormatNeeded>()).FindRefusal(version)?.Id);
     }
 
     private static ObservingCommand Find(WalQuestion wanted) =>

@@ -56,7 +56,8 @@ internal sealed record SaveWal : CarryWal
             Wal = server.Wal?.Path,
         };
 
-    public override IEnumerable<Prerequisite> Needs() => [new ProgramNeeded(Node!, User, $"{Bin}/pg_waldump")];
+    public override IEnumerable<Prerequisite> Needs() =>
+        [new ProgramNeeded(Node!, User, $"{Bin}/pg_waldump"), new WalFormatNeeded(Node!)];
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
