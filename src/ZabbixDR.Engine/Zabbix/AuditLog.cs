@@ -123,7 +123,7 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
     {
         var (entries, logged) = await QueryAsync(condition, transactions, withDetails: false, cancellation)
             .ConfigureAwait(false);
-        return new AuditEntries([.. entries.Select(one => one.Entry)], IsOff: logged == "off", OmitsServer: logged == "users");
+        return new([.. entries.Select(one => one.Entry)], IsOff: logged == "off", OmitsServer: logged == "users");
     }
 
     private async Task<(IReadOnlyList<DetailedAuditEntry> Entries, string Logged)> QueryAsync(

@@ -138,7 +138,11 @@ public sealed class RestoreZabbixHostCommand : ZabbixUndoCmdlet
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        await UndoAsync(await PrepareAsync(cancellation), "Bring Zabbix hosts back", cancellation);
+        var undo = await PrepareAsync(cancellation);
+        if (AskToChange(QuestionOf(undo)) is { } permit)
+        {
+            await UndoAsync(undo, permit, "Bring Zabbix hosts back", cancellation);
+        }
     }
 
     private static HostName Parse(string name) => WildcardPattern.ContainsWildcardCharacters(name)

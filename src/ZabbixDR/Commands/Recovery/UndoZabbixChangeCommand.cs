@@ -105,9 +105,9 @@ public sealed class UndoZabbixChangeCommand : ZabbixUndoCmdlet
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        if (await PrepareAsync(cancellation) is { } undo)
+        if (await PrepareAsync(cancellation) is { } undo && AskToChange(QuestionOf(undo)) is { } permit)
         {
-            await UndoAsync(undo, "Undo changes in Zabbix", cancellation);
+            await UndoAsync(undo, permit, "Undo changes in Zabbix", cancellation);
         }
     }
 

@@ -2,6 +2,7 @@ using System.Management.Automation;
 using System.Reflection;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.ZabbixUndo;
 using ZabbixDR.Pipeline.Cmdlets;
@@ -104,14 +105,16 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
         RenamesNewHost = RenameNewHost,
     };
 
-    private protected async Task UndoAsync<T>(ZabbixUndo<T> undo, string activity, CancellationToken cancellation)
+    /// <summary>The question before an undo. It also decides whether a preview asks.</summary>
+    private protected UserQuestion QuestionOf<T>(ZabbixUndo<T> undo)
     {
         _holdsUpZabbix = undo.HoldsUpZabbix;
-        if (AskToChange(undo.Question) is not { } permit)
-        {
-            return;
-        }
+        return undo.Question;
+    }
 
+    private protected async Task UndoAsync<T>(
+        ZabbixUndo<T> undo, ChangePermit permit, string activity, CancellationToken cancellation)
+    {
         using var progress = Progress(activity);
         var operation = new Operation(permit, progress, Messages());
         if (Preview)
