@@ -16,7 +16,8 @@ public enum ZabbixUnpairedReason
     Ambiguous,
 
     /// <summary>
-    /// The kept data has values, but no longer their item. Host and key are those of the item that has this id now.
+    /// The kept data has values, but neither their item nor an audit entry of its deletion. Host and key are those of
+    /// the item that has this id now.
     /// </summary>
     Deleted,
 

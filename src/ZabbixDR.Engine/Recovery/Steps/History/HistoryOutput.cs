@@ -68,8 +68,10 @@ internal sealed class HistoryOutput(
         if (_unpaired.FindAll(item => item.Reason != ZabbixUnpairedReason.Excluded) is [_, ..] left)
         {
             var names = NameList.Of(left.Select(item => $"/{item.Host}/{item.Key} ({item.Reason})"), Named);
-            Warn($"The values of these items were not copied: {names}. The result lists them in Unpaired. "
-                + "If you create or rename such an item, run Restore-ZabbixHistory again.");
+            var advice = left.TrueForAll(item => item.Reason == ZabbixUnpairedReason.Deleted)
+                ? ""
+                : " If you create or rename such an item, run Restore-ZabbixHistory again.";
+            Warn($"The values of these items were not copied: {names}. The result lists them in Unpaired.{advice}");
         }
 
         if (counts.NeedsRestart)

@@ -39,8 +39,10 @@ public abstract class DeletedHostsTests(LabFixture fixture) : HistoryGround(fixt
         var scaled = await Frontend.CreateTrapperItemAsync(own, "in[a_b]");
         var hosts = await Frontend.CreateHostsAsync(Enumerable.Range(1, 50).Select(number => $"web{number:00}"));
         await Frontend.CreateAsync("usermacro", $$"""{"hostid":"{{own}}","macro":"{$KEPT}","value":"1"}""");
+        var gone = await Frontend.CreateTrapperItemAsync(hosts[0], "gone");
         var before = await ClockAsync();
         await Frontend.DeleteAsync("host", hosts);
+        await QueryAsync($"INSERT INTO history_uint VALUES ({gone}, extract(epoch FROM now()), 5, 0)");
         await QueryAsync($"INSERT INTO hostmacro (hostmacroid, hostid, macro) VALUES (9000000, {own}, '{{$LOST}}')");
         var atMistake = (await counter.ValuesAsync())[^1];
         await Frontend.CreateTrapperItemAsync((await Frontend.CreateHostsAsync("late"))[0], "new");
@@ -71,6 +73,7 @@ public abstract class DeletedHostsTests(LabFixture fixture) : HistoryGround(fixt
         Assert.Contains(run.Warnings, text => text.Contains("/late/new (HostMissing)", StringComparison.Ordinal));
         Assert.Contains(run.Progress, bar => bar.StatusDescription.StartsWith("Pairing", StringComparison.Ordinal));
         Assert.Equal("0", await QueryAsync($"SELECT count(*) FROM history_uint WHERE itemid = {scaled}"));
+        Assert.Equal("5", await QueryAsync($"SELECT value FROM history_uint WHERE itemid = {gone}"));
 
         await counter.WaitForAsync((await counter.ValuesAsync())[^1] + 2);
         var last = await counter.StopAsync();

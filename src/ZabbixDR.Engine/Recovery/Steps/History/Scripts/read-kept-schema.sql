@@ -21,7 +21,7 @@ SELECT format($$COPY (
     FROM pg_class own LEFT JOIN pg_inherits ON inhparent = own.oid AND own.relkind = 'p'
         LEFT JOIN pg_class part ON part.oid = inhrelid LEFT JOIN pg_namespace space ON space.oid = part.relnamespace
     WHERE own.relnamespace = quote_ident(%L)::regnamespace AND own.relname = ANY (%L::name[])) TO STDOUT$$,
-    :'kept_schema', array_agg(name) || 'ha_node'::text)
+    :'kept_schema', array_agg(name) || '{ha_node, auditlog}'::text[])
 FROM value_tables \g question.sql
 \copy kept_tables FROM PROGRAM 'sh ask-kept'
 DELETE FROM value_tables WHERE name NOT IN (SELECT name FROM kept_tables);
