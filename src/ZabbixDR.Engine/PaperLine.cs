@@ -1,6 +1,3 @@
-using System.Text;
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine;
 
 /// <summary>Breaks lines so that they fit on paper, and are the same to a shell when typed as printed.</summary>

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.Checks;
 
 /// <summary>Marks the findings that the topology accepts. The status stays what the check has found.</summary>

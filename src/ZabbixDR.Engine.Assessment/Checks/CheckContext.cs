@@ -1,7 +1,4 @@
 using ZabbixDR.Engine.Checks.Management;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Schedules;
 

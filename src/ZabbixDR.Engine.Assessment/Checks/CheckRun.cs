@@ -1,7 +1,5 @@
 using System.Runtime.CompilerServices;
 using ZabbixDR.Engine.Checks.Management;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Checks;
 

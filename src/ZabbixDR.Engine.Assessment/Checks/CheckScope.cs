@@ -1,7 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks;
 
 /// <summary>One reading of the deployment, which the checks and a report share.</summary>

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks;
 
 /// <summary>A check of Test-DrReadiness or Test-DrNode.</summary>

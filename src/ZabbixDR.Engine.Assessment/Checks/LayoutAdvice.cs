@@ -1,7 +1,4 @@
 using ZabbixDR.Engine.Backups.Archiving;
-using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks;
 

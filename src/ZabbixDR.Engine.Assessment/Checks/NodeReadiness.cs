@@ -1,7 +1,5 @@
 using System.Runtime.CompilerServices;
 using ZabbixDR.Engine.Checks.Readiness.Nodes;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 
 namespace ZabbixDR.Engine.Checks;

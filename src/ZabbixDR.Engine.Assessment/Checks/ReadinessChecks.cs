@@ -13,7 +13,6 @@ using ZabbixDR.Engine.Checks.Readiness.Server;
 using ZabbixDR.Engine.Checks.Readiness.Services;
 using ZabbixDR.Engine.Checks.Readiness.Stanza;
 using ZabbixDR.Engine.Checks.Readiness.Zabbix;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks;
 

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.Checks;
 
 /// <summary>Makes the verdict. The prompt, the schedule, monitoring and the report all take it from here.</summary>

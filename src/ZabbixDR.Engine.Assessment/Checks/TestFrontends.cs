@@ -1,6 +1,4 @@
 using System.Security.Cryptography;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Checks;

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks;
 
 /// <summary>The Error rows for subjects of which the state has no answer. No check asks them a second time.</summary>

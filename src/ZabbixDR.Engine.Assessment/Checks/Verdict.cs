@@ -1,4 +1,3 @@
-
 namespace ZabbixDR.Engine.Checks;
 
 /// <summary>Makes results. Whoever runs the check adds its id.</summary>

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Setup.Initialization;
 
 namespace ZabbixDR.Engine.Initialization;

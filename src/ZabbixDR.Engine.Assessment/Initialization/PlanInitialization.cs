@@ -2,7 +2,6 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Backups.Mounting;
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Schedules;
 using ZabbixDR.Engine.Setup.Initialization;
 

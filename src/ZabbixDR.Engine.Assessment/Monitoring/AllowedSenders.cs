@@ -1,8 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Monitoring;
 

@@ -1,8 +1,6 @@
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Monitoring;

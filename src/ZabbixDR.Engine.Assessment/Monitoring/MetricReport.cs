@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Deployment;
 
 namespace ZabbixDR.Engine.Monitoring;
 

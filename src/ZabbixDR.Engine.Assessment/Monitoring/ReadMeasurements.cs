@@ -1,6 +1,4 @@
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Recovery.Copy.Drill;

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-
 namespace ZabbixDR.Engine.Monitoring;
 
 /// <summary>Tells the receivers. One that fails keeps nothing from the others.</summary>

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Observation.Diagnosis;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Status;
 

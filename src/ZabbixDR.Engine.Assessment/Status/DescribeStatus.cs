@@ -1,7 +1,5 @@
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.Status.SingleServer;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Status;
 

@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.Runs.Waits;
 

@@ -1,8 +1,4 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Status.SingleServer;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Status;
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Runs.Leftovers;
 

@@ -1,7 +1,5 @@
 using ZabbixDR.Engine.Backups.Mounting;
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.History;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.Runs.Waits;

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Configuration.Services;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Status;
 

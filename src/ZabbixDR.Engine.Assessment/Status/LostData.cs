@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Everything;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Leftovers;

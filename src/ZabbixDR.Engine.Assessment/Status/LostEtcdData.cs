@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
 
 namespace ZabbixDR.Engine.Status;

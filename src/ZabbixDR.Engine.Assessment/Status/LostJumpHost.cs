@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Status;
 
 /// <summary>A jump host does not answer, and the nodes behind it are not known to be off.</summary>

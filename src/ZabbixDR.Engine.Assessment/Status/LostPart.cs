@@ -1,6 +1,4 @@
 using ZabbixDR.Engine.Etcd.Members;
-using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Status;
 

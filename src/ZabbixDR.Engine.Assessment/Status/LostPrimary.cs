@@ -1,6 +1,4 @@
-using System.Globalization;
 using ZabbixDR.Engine.Backups.Archiving;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Promotion;
 
 namespace ZabbixDR.Engine.Status;

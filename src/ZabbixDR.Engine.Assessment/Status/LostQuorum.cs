@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Status;

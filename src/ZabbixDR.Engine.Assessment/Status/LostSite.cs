@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Status;
 
 /// <summary>No node of a site answers.</summary>

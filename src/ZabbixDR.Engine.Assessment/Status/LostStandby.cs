@@ -1,6 +1,4 @@
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Status;

@@ -1,6 +1,4 @@
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Runs.Waits;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Status;
 

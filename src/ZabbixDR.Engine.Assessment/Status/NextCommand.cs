@@ -1,9 +1,5 @@
-using System.Globalization;
 using ZabbixDR.Engine.Backups.Mounting;
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Status;
 

@@ -1,7 +1,5 @@
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.History;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Status;
 

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Status;
 
 /// <summary>What becomes of a service after a loss.</summary>

@@ -1,6 +1,4 @@
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Promotion;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Status;
 

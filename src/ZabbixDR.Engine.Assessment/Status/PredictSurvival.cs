@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery;
 using ZabbixDR.Engine.Recovery.EtcdQuorum;
 using ZabbixDR.Engine.Recovery.Everything;

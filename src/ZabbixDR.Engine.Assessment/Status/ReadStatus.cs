@@ -1,7 +1,4 @@
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 
 namespace ZabbixDR.Engine.Status;

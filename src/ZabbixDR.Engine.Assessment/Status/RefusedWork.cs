@@ -1,8 +1,5 @@
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Waits;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Status;
 

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Etcd.Members;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Status;
 

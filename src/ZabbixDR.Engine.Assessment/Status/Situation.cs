@@ -1,6 +1,4 @@
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Promotion;
 
 namespace ZabbixDR.Engine.Status;

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Status;
 
 /// <summary>Somebody ran "pgbackrest stop" on a host. A standby shows that only once it has to archive.</summary>

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Status;
 
 /// <summary>There is no primary, and the Patroni that is started first decides whose data the cluster keeps.</summary>

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Status;
 
 /// <summary>etcd lists a member that can never take part: it missed a restore, or its return was cut off.</summary>

@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Checks.Readiness.Zabbix;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Status;
 

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Status;
 
 /// <summary>The clock of a database or Zabbix server is wrong. It dates commits, backups and values.</summary>

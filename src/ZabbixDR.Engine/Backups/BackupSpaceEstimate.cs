@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest;
 
 namespace ZabbixDR.Engine.Backups;

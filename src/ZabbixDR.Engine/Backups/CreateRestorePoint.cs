@@ -1,8 +1,3 @@
-using System.Globalization;
-using System.Text;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Backups;

@@ -1,6 +1,4 @@
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Documents;

@@ -1,5 +1,4 @@
 using System.Net;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 
 namespace ZabbixDR.Engine.Backups;

@@ -1,9 +1,6 @@
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Repository;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Backups;

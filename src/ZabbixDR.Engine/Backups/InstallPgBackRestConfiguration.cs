@@ -1,14 +1,8 @@
-using System.Globalization;
-using System.Text;
 using ZabbixDR.Engine.Backups.Keeping;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Runs.Locks;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Backups;
 

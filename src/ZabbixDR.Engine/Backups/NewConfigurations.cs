@@ -1,6 +1,4 @@
 using ZabbixDR.Engine.Backups.Keeping;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Backups;
 

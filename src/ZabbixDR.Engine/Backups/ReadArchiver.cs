@@ -1,9 +1,6 @@
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.PgBackRest.Config;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Backups;
 

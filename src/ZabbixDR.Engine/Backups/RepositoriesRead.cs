@@ -1,9 +1,7 @@
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation.History;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.PgBackRest.Wal;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Backups;
 

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.History;
 using ZabbixDR.Engine.PgBackRest.Info;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Keeping;
 

@@ -1,7 +1,5 @@
 using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.History;
 using ZabbixDR.Engine.PgBackRest;

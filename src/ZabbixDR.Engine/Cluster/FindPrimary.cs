@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Cluster;

@@ -1,7 +1,5 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Patroni.Config;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Cluster;
 

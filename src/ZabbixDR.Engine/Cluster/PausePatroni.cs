@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Cluster;
 

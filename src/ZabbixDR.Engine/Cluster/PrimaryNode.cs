@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Cluster;
 
 /// <summary>The node whose PostgreSQL accepts writes, as last read.</summary>

@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Cluster;
 
 /// <summary>Reads the state of replication from the primary and from each standby.</summary>

@@ -1,10 +1,6 @@
-using System.Globalization;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Runs.Waits.Logs;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Cluster;
 

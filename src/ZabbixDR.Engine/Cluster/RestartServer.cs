@@ -1,9 +1,5 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Waits;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Cluster;
 

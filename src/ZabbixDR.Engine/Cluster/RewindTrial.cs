@@ -1,8 +1,5 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Patroni.Documents;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Cluster;
 

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Postgres;
-
 namespace ZabbixDR.Engine.Cluster;
 
 /// <summary>A server's timeline and position when it was asked.</summary>

@@ -1,9 +1,6 @@
 using System.Text.Json.Nodes;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Patroni.Promotion;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Cluster;
 

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 namespace ZabbixDR.Engine.Compatibility;

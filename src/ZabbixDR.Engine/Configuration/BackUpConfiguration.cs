@@ -7,8 +7,6 @@ using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Configuration.Services;
 using ZabbixDR.Engine.Configuration.Tar;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Local;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Nodes.Sudo;

@@ -5,8 +5,6 @@ using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.Scripted;
 using ZabbixDR.Engine.Configuration.Services;
 using ZabbixDR.Engine.Configuration.Store;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Store;
 

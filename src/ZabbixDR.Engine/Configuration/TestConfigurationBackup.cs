@@ -2,8 +2,6 @@ using System.Security.Cryptography;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Scripted;
 using ZabbixDR.Engine.Configuration.Store;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Configuration;
 

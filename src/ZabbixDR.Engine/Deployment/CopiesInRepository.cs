@@ -1,11 +1,8 @@
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Store;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Deployment;
 

@@ -1,8 +1,5 @@
 using ZabbixDR.Engine.Etcd.Transport;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Rest;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Deployment;
 

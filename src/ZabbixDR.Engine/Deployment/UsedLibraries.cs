@@ -1,7 +1,5 @@
 using Npgsql;
 using ZabbixDR.Engine.Configuration.References;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Deployment;
 

@@ -2,9 +2,7 @@ using ZabbixDR.Engine.Etcd.Health;
 using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Etcd.Snapshots;
 using ZabbixDR.Engine.Etcd.Transport;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Etcd;
 

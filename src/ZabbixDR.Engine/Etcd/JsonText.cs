@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace ZabbixDR.Engine.Etcd;
 
 /// <summary>Reads texts from JSON of unknown content.</summary>

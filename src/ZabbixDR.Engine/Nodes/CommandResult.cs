@@ -1,6 +1,4 @@
 using System.Buffers;
-using System.Globalization;
-using System.Text;
 using ZabbixDR.Engine.Nodes.Streams;
 
 namespace ZabbixDR.Engine.Nodes;

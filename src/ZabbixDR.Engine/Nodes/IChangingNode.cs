@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes.Files;
-
 namespace ZabbixDR.Engine.Nodes;
 
 /// <summary>

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Processes;
 using ZabbixDR.Engine.Nodes.Shells;
 using ZabbixDR.Engine.Nodes.Streams;

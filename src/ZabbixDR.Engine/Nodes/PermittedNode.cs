@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes.Files;
-
 namespace ZabbixDR.Engine.Nodes;
 
 /// <summary>Notes each successful change in the permit, so that a later error does not deny it.</summary>

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes.Files;
-
 namespace ZabbixDR.Engine.Nodes;
 
 /// <summary>Adds something to the changing commands of a node. Observing commands pass as they are.</summary>

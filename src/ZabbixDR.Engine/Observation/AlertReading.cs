@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Observation;

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Runs.Leftovers;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Observation;
 

@@ -1,6 +1,4 @@
-using System.Globalization;
 using ZabbixDR.Engine.Patroni.Promotion;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Observation;
 

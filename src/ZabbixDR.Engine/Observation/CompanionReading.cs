@@ -1,7 +1,5 @@
 using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Configuration.Services;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Observation;
 

@@ -1,6 +1,4 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Members;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni;
 
 namespace ZabbixDR.Engine.Observation;

@@ -1,7 +1,3 @@
-using System.Text.Json;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-
 namespace ZabbixDR.Engine.Observation;
 
 /// <summary>What a node's own web server answered when it was asked for Zabbix's login page.</summary>

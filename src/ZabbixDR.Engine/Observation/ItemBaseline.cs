@@ -1,6 +1,3 @@
-using System.Text.Json;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Observation;

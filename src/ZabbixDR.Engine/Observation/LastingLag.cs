@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Promotion;
 
 namespace ZabbixDR.Engine.Observation;

@@ -1,6 +1,5 @@
 using System.Net;
 using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Patroni.Documents;
 

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes.Streams;
 using ZabbixDR.Engine.Observation.Storage;
 using ZabbixDR.Engine.PgBackRest;

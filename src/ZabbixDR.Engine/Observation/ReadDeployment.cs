@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation.History;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.Runs.Leftovers;

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.PgBackRest.Info;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Observation;
 

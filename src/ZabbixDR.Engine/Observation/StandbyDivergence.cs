@@ -1,8 +1,4 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.PgBackRest.Wal;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Observation;
 

@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Runs.Leftovers;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Observation;
 

@@ -1,7 +1,5 @@
-using System.Text.Json;
 using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Patroni.Promotion;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Patroni;
 

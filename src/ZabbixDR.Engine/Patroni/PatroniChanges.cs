@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Patroni.Rest;
 

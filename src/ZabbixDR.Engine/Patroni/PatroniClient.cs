@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Patroni.Documents;

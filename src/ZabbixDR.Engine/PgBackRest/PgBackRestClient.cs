@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Sudo;
 using ZabbixDR.Engine.PgBackRest.Config;
@@ -7,7 +6,6 @@ using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.PgBackRest.Restore;
 using ZabbixDR.Engine.PgBackRest.Wal;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.PgBackRest;
 

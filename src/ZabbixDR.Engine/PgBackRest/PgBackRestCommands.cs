@@ -1,6 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Wal;
 

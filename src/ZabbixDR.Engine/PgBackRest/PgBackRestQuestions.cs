@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Sudo;
 using ZabbixDR.Engine.PgBackRest.Wal;
 

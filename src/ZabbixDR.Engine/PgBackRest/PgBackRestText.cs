@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.PgBackRest;
 
 /// <summary>Recognises the causes in pgBackRest's messages, and makes these messages safe to show.</summary>

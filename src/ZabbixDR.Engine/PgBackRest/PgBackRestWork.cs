@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Output;
 
 namespace ZabbixDR.Engine.PgBackRest;

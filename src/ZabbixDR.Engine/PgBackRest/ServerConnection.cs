@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Output;
 

@@ -1,7 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Postgres;
 
 /// <summary>The output of <c>pg_controldata</c> for the data directory of a stopped server.</summary>

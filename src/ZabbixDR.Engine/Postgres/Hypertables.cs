@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Files;
-
 namespace ZabbixDR.Engine.Postgres;
 
 /// <summary>Finds TimescaleDB's tables. Their names differ between versions, and an owner can choose them.</summary>

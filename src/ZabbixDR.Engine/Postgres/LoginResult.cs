@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Postgres;
 
 /// <summary>How an attempt to log in ended.</summary>

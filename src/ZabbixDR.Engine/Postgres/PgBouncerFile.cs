@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Postgres;
 
 /// <summary>pgbouncer.ini with the files that it includes. The last value of a setting counts.</summary>

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Postgres;
 
 /// <summary>PgBouncer's auth_hba_file (src/hba.c).</summary>

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Postgres;
 

@@ -1,8 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.Postgres;
 
 /// <summary>Finds the programs of another major version of PostgreSQL than the topology's.</summary>

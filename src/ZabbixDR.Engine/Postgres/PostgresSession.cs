@@ -1,7 +1,6 @@
 using System.Data;
 using System.Data.Common;
 using Npgsql;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Postgres;
 

@@ -1,7 +1,3 @@
-using System.Text;
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Postgres;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes.Units;
 
 namespace ZabbixDR.Engine.Postgres;

@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Streams;
 
 namespace ZabbixDR.Engine.Postgres;

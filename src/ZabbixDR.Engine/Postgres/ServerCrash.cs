@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Postgres;
 
 /// <summary>The server in use has crashed under a command. A repeat could take the service down once more.</summary>

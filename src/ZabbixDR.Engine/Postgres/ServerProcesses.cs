@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Postgres;
 
 /// <summary>The PostgreSQL processes that work on a data directory, whichever socket they use.</summary>

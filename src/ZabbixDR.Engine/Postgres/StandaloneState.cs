@@ -1,6 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Postgres;
 
 /// <summary>What a <see cref="StandaloneServer"/> that accepts connections says of itself.</summary>

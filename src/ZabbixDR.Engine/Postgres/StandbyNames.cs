@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Postgres;
 
 /// <summary>A value of synchronous_standby_names (replication/syncrep_gram.y).</summary>

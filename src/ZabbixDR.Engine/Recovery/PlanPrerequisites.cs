@@ -1,7 +1,4 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Prerequisites;
 
 namespace ZabbixDR.Engine.Recovery;

@@ -1,10 +1,8 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Waits;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Runs;
 

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Runs;

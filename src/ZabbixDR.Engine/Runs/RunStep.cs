@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Prerequisites;

@@ -1,4 +1,3 @@
-using System.Text;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Runs.Prerequisites;
 

@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-
 namespace ZabbixDR.Engine.Schedules;
 
 /// <summary>Files of cron, for a host without systemd. cron reads a new file by itself.</summary>

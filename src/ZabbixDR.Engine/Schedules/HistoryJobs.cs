@@ -1,8 +1,4 @@
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.PgBackRest.Info;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Schedules;
 

@@ -1,6 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
-using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Schedules;
 

@@ -1,8 +1,4 @@
-using System.Text;
 using ZabbixDR.Engine.Backups.Keeping;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Schedules.Windows;
 

@@ -1,6 +1,4 @@
 using System.Reflection;
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Schedules;
 

@@ -1,7 +1,3 @@
-using System.Globalization;
-using System.Text;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Schedules;
 
 /// <summary>The last run of a job, as its program wrote it down. Everybody may read it.</summary>

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Schedules.Windows;
 

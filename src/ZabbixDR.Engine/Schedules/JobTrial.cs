@@ -1,11 +1,5 @@
-using System.Globalization;
-using System.Text.Json;
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Local;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Schedules.Windows;
 
 namespace ZabbixDR.Engine.Schedules;

@@ -1,7 +1,3 @@
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.PgBackRest.Keeping;
 
 namespace ZabbixDR.Engine.Schedules;

@@ -1,5 +1,3 @@
-using System.Text.Json;
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes.Local;
 
 namespace ZabbixDR.Engine.Schedules;

@@ -1,7 +1,4 @@
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.Schedules.OldJobs;
 

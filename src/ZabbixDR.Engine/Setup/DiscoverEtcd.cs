@@ -2,10 +2,8 @@ using System.Net.Sockets;
 using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Etcd.Transport;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Patroni.Config;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Setup;
 

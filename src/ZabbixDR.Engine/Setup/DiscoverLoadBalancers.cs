@@ -1,7 +1,4 @@
-using System.Globalization;
 using ZabbixDR.Engine.Configuration.Addresses;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Setup;
 

@@ -1,9 +1,7 @@
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Patroni.Config;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Setup;
 

@@ -1,9 +1,6 @@
-using System.Globalization;
 using System.Net;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Config;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Setup;
 

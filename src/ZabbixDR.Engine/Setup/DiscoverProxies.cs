@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Setup;

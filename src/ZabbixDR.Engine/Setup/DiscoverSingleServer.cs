@@ -1,9 +1,5 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation.SingleServer;
-using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Setup;
 

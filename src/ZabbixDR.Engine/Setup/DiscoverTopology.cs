@@ -1,9 +1,7 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Nodes.Sudo;
 using ZabbixDR.Engine.Patroni.Config;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Setup;
 

@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.Setup;
 
 /// <summary>What the parts of a discovery share: the hosts found so far, and what the user must be told.</summary>

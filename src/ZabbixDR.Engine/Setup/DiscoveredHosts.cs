@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 
 namespace ZabbixDR.Engine.Setup;

@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.Setup;
 
 /// <summary>Makes nodes and sites from the hosts that a discovery found.</summary>

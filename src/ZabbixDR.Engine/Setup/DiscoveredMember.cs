@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Config;
 
 namespace ZabbixDR.Engine.Setup;

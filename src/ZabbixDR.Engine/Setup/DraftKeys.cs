@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.Setup;
 
 /// <summary>Gives a new topology its keys, so that the archives and a new repository are encrypted.</summary>

@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
-
 namespace ZabbixDR.Engine.Setup;
 
 /// <summary>Finds the PostgreSQL server that Zabbix uses, from Zabbix's host or from the database's.</summary>

@@ -1,6 +1,4 @@
-using System.Text;
 using ZabbixDR.Engine.Configuration.Store;
-using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Setup;
 

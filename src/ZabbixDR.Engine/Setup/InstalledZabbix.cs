@@ -1,7 +1,5 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
-using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Setup;

@@ -1,7 +1,5 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
-using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Setup;
 

@@ -1,11 +1,8 @@
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Store;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Snapshots;
 using ZabbixDR.Engine.Store;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Setup;
 

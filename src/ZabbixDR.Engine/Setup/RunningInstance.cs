@@ -1,8 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.Setup;
 
 /// <summary>A PostgreSQL server that runs on a host, as its process describes it.</summary>

@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.Setup;
 
 /// <summary>Writes a topology to its file, completely or not at all, and reads it back.</summary>

@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-
 namespace ZabbixDR.Engine.Setup;
 
 /// <summary>What the files of a running PostgreSQL server tell without a login.</summary>

@@ -1,9 +1,7 @@
 using ZabbixDR.Engine.Configuration.Store;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Snapshots;
 using ZabbixDR.Engine.Nodes.Sudo;
 using ZabbixDR.Engine.Patroni.Config;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Setup;
 

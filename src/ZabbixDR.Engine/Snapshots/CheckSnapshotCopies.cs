@@ -1,6 +1,4 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Snapshots;
-using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Snapshots;
 

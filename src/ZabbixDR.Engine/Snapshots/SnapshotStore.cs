@@ -1,8 +1,5 @@
 using ZabbixDR.Engine.Configuration.Store;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Snapshots;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Store;
 
 namespace ZabbixDR.Engine.Snapshots;

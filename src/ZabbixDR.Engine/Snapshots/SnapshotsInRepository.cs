@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Configuration.Store;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Snapshots;
 using ZabbixDR.Engine.Store;
 

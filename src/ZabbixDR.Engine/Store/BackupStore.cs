@@ -1,7 +1,3 @@
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-
 namespace ZabbixDR.Engine.Store;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Store;
 
 /// <summary>A file in a repository.</summary>

@@ -1,8 +1,3 @@
-using System.Globalization;
-using System.Text;
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Files;
-
 namespace ZabbixDR.Engine.Store;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Store;
 
 /// <summary>Lists and sorts backup files, both the module's own and those of an administrator's script.</summary>

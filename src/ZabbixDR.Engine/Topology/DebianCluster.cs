@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Topology;
 
 /// <summary>A PostgreSQL instance that Debian's postgresql-common manages, as pg_lsclusters lists it.</summary>

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace ZabbixDR.Engine.Topology;
 
 /// <summary>Reads the section for pgBackRest.</summary>

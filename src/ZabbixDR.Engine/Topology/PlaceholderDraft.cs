@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace ZabbixDR.Engine.Topology;
 
 /// <summary>Creates a topology from values for placeholders.</summary>

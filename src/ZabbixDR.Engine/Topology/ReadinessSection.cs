@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace ZabbixDR.Engine.Topology;
 
 /// <summary>Reads and writes the section <c>readiness</c>.</summary>

@@ -1,7 +1,3 @@
-using System.Globalization;
-using System.Text;
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Topology;
 
 /// <summary>Writes nested mappings with comments, in block style. Null values are omitted.</summary>

@@ -1,8 +1,3 @@
-using System.Globalization;
-using System.Text.Json;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Zabbix;
 
 /// <summary>

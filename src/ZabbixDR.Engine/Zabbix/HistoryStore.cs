@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Zabbix;
 
 /// <summary>A store outside PostgreSQL that alone gets the values of some types.</summary>

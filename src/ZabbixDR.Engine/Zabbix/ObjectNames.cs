@@ -1,6 +1,3 @@
-using System.Text.Json;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Zabbix;
 
 /// <summary>Reads from today's configuration the names that entries of the audit log lack.</summary>

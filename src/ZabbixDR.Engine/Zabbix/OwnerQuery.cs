@@ -1,8 +1,3 @@
-using System.Text.Json;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
-
 namespace ZabbixDR.Engine.Zabbix;
 
 /// <summary>

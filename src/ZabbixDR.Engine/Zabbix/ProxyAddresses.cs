@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Npgsql;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Zabbix;
 

@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Zabbix;
 
 /// <summary>The installed Zabbix server of a node against the schema that it would open.</summary>

@@ -1,8 +1,3 @@
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
-
 namespace ZabbixDR.Engine.Zabbix;
 
 /// <summary>The command lines in Zabbix's database: of scripts, media types and items.</summary>

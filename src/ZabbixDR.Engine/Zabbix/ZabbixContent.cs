@@ -1,7 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Zabbix;
 
 /// <summary>What Zabbix's tables contain in a recovered database.</summary>

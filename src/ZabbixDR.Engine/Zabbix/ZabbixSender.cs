@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Org.BouncyCastle.Tls;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Streams;
 
 namespace ZabbixDR.Engine.Zabbix;

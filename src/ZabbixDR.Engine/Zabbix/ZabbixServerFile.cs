@@ -1,7 +1,4 @@
-using System.Globalization;
 using System.IO.Enumeration;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Sudo;
 
 namespace ZabbixDR.Engine.Zabbix;

@@ -1,8 +1,5 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Nodes.Units;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Zabbix;
 

@@ -1,6 +1,4 @@
 using System.Data.Common;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Zabbix;
 

@@ -1,5 +1,3 @@
-using System.Management.Automation;
-
 namespace ZabbixDR.Compatibility;
 
 /// <summary>Lets scripts name a type by the name that it had in an earlier release.</summary>

@@ -1,10 +1,7 @@
 using System.Collections;
-using System.Management.Automation;
 using ZabbixDR.Commands.Recovery;
 using ZabbixDR.Commands.Runs;
-using ZabbixDR.Completers;
 using ZabbixDR.Pipeline;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Compatibility;
 

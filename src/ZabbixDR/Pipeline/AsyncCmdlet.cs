@@ -1,11 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Management.Automation;
 using System.Management.Automation.Host;
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Pipeline.Output;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Pipeline;
 

@@ -1,6 +1,4 @@
-using System.Management.Automation;
 using System.Management.Automation.Host;
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Pipeline;

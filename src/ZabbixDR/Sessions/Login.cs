@@ -1,4 +1,3 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
 

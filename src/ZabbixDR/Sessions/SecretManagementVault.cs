@@ -1,9 +1,7 @@
 using System.Collections.ObjectModel;
-using System.Management.Automation;
 using System.Management.Automation.Runspaces;
 using System.Net;
 using System.Security;
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Nodes.Secrets;
 
 namespace ZabbixDR.Sessions;

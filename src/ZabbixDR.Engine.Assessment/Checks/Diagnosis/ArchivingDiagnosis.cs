@@ -1,11 +1,8 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Archiving;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Output;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Checks.Diagnosis;

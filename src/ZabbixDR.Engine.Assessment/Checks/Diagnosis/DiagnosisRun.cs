@@ -1,6 +1,4 @@
 using System.Runtime.CompilerServices;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Diagnosis;
 

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Checks.Diagnosis;
 
 /// <summary>The diagnosis of one subject on one node. It keeps the evidence for its findings.</summary>

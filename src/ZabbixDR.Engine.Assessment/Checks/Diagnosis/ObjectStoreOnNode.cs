@@ -1,6 +1,4 @@
-using System.Globalization;
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Repository;
 
 namespace ZabbixDR.Engine.Checks.Diagnosis;

@@ -1,8 +1,5 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Checks.Readiness.Backups;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Diagnosis;
 

@@ -1,10 +1,7 @@
 using ZabbixDR.Engine.Backups.Mounting;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.PgBackRest.Repository;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Diagnosis;
 

@@ -2,10 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Checks.Readiness.Configuration;
 using ZabbixDR.Engine.Checks.Readiness.Etcd;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Management;
 

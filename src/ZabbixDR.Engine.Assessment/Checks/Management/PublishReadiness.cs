@@ -1,8 +1,6 @@
 using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Checks.Readiness.Configuration;
 using ZabbixDR.Engine.Checks.Readiness.Etcd;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Checks.Management;

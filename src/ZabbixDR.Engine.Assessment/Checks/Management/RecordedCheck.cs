@@ -1,7 +1,6 @@
 using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Checks.Readiness.Configuration;
 using ZabbixDR.Engine.Checks.Readiness.Etcd;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Management;
 

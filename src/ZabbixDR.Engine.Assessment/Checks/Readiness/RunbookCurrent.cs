@@ -1,7 +1,5 @@
 using System.Net;
 using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 

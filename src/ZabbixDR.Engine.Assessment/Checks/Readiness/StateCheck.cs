@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>A check that needs no facts besides the state.</summary>

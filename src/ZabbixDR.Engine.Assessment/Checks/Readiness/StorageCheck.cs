@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Storage;
 
 namespace ZabbixDR.Engine.Checks.Readiness;

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
 
 namespace ZabbixDR.Engine.Checks.Readiness;

@@ -1,6 +1,4 @@
 using System.Runtime.CompilerServices;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Checks.Settings;
 

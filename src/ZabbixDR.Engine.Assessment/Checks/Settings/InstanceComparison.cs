@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation.SingleServer;
 
 namespace ZabbixDR.Engine.Checks.Settings;

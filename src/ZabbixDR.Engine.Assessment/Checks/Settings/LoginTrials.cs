@@ -1,11 +1,7 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation.SingleServer;
 using ZabbixDR.Engine.Patroni.Config;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Setup;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Settings;
 

@@ -1,8 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using ZabbixDR.Engine.Checks.Readiness;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Config;

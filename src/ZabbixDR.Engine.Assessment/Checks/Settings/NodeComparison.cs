@@ -1,8 +1,6 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Observation.Drift;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Settings;
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.PgBackRest.Config;
 

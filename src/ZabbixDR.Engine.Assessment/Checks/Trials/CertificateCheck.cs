@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Trials;
 

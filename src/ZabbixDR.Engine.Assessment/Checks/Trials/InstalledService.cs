@@ -1,9 +1,6 @@
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Checks.Trials;

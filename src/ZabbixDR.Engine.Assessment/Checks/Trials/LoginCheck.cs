@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Trials;
 
 /// <summary>A check with one result for each connection that it tries.</summary>

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Postgres;
-
 namespace ZabbixDR.Engine.Checks.Trials;
 
 /// <summary>One new connection from a node to a service.</summary>

@@ -1,14 +1,10 @@
 using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Nodes.Units;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Checks.Trials;
 

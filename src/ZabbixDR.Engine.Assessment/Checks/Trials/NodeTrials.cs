@@ -1,9 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.Checks.Trials;
 
 /// <summary>Runs trials on many nodes. A node that fails or is down costs no other node its result.</summary>

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using ZabbixDR.Engine.Nodes.Secrets;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Checks.Trials;
 

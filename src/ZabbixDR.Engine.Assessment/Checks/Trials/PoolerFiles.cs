@@ -1,7 +1,4 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Checks.Trials;
 

@@ -1,8 +1,4 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
-using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Checks.Trials;

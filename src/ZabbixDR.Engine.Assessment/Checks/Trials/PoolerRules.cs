@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Checks.Trials;
 

@@ -1,10 +1,8 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Secrets;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Checks.Trials;
 

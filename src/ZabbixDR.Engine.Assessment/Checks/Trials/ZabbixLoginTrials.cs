@@ -1,10 +1,5 @@
 using System.Net;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
-using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Checks.Trials;

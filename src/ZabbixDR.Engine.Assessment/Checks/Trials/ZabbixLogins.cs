@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Postgres;
-
 namespace ZabbixDR.Engine.Checks.Trials;
 
 /// <summary>The logins of one Zabbix server to its database.</summary>

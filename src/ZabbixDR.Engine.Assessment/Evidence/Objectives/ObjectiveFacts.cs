@@ -1,6 +1,4 @@
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Runs.Journals;
 

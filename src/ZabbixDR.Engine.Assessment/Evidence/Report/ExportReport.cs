@@ -1,8 +1,6 @@
 using System.Text;
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Evidence.Report;
 

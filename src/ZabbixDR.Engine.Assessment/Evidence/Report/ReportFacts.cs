@@ -1,8 +1,5 @@
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Evidence.Objectives;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs.Journals;

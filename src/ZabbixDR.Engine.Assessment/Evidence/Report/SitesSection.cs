@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.Evidence.Report;
 
 /// <summary>The deployment as a picture: a column for each site, and a row for each service that spans them.</summary>

@@ -1,5 +1,4 @@
 using System.Text;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Evidence.Runbook;

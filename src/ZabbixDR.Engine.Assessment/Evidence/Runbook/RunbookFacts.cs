@@ -1,7 +1,4 @@
 using ZabbixDR.Engine.Configuration.Archive;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Evidence.Runbook;
 

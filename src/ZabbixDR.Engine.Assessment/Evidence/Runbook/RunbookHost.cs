@@ -1,10 +1,8 @@
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Etcd.Config;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Patroni.Config;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Evidence.Runbook;
 

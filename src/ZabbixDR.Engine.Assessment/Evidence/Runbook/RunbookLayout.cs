@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.Evidence.Runbook;
 
 /// <summary>What differs between the runbook of a cluster and that of a single server.</summary>

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Evidence.Runbook;
 

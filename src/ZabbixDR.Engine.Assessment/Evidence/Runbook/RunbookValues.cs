@@ -1,13 +1,10 @@
 using ZabbixDR.Engine.Etcd.Config;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.PgBackRest.Restore;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.EtcdQuorum;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Evidence.Runbook;
 

@@ -1,6 +1,4 @@
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Storage;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Everything;
 
 namespace ZabbixDR.Engine.Status.SingleServer;

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Everything;
 
 namespace ZabbixDR.Engine.Status.SingleServer;

@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Backups.Archiving;
 
 /// <summary>

@@ -1,8 +1,5 @@
 using System.Buffers;
-using System.Globalization;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Backups.Archiving;
 

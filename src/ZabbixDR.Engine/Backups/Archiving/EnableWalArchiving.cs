@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.PgBackRest;
 

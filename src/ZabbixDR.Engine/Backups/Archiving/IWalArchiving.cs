@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Backups.Archiving;
 
 /// <summary>The changes that turn WAL archiving on, as <see cref="WalArchiving"/> has determined them.</summary>

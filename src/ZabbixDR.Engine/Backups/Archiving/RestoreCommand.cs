@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.PgBackRest.Restore;
 
 namespace ZabbixDR.Engine.Backups.Archiving;

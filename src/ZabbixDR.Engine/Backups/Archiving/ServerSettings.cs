@@ -1,8 +1,3 @@
-using System.Text.Json;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
-
 namespace ZabbixDR.Engine.Backups.Archiving;
 
 /// <summary>The archiving settings of a single server.</summary>

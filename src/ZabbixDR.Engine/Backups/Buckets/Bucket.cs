@@ -1,8 +1,6 @@
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Repository;
 
 namespace ZabbixDR.Engine.Backups.Buckets;

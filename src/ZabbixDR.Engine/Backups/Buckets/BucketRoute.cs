@@ -1,9 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Security;
 using Amazon.Runtime;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Streams;
 using ZabbixDR.Engine.PgBackRest.Repository;
 

@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Backups.Keeping;
 
 /// <summary>Records that the user accepts what a kept set has lost so far. A later loss is reported again.</summary>

@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Store;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.PgBackRest.Keeping;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.PgBackRest.Wal;

@@ -1,7 +1,3 @@
-using System.Text;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.PgBackRest.Repository;
 
 namespace ZabbixDR.Engine.Backups.Mounting;

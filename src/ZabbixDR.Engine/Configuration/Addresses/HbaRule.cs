@@ -1,8 +1,5 @@
 using System.Net;
 using System.Numerics;
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Configuration.Addresses;
 

@@ -1,6 +1,4 @@
 using System.Net;
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Configuration.Addresses;
 

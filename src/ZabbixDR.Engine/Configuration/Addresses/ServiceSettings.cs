@@ -1,8 +1,6 @@
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Configuration.Paths;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Configuration.Addresses;
 

@@ -1,9 +1,7 @@
 using System.Runtime.CompilerServices;
-using System.Text.Json;
 using ZabbixDR.Engine.Configuration.Others;
 using ZabbixDR.Engine.Configuration.Scripted;
 using ZabbixDR.Engine.Configuration.Tar;
-using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Configuration.Archive;
 

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
 using ZabbixDR.Engine.Nodes.Secrets;
 
 namespace ZabbixDR.Engine.Configuration.Archive;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using ZabbixDR.Engine.Configuration.Tar;
 
 namespace ZabbixDR.Engine.Configuration.Archive;

@@ -2,7 +2,6 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Security.Cryptography;
 using ZabbixDR.Engine.Configuration.Tar;
-using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes.Secrets;
 
 namespace ZabbixDR.Engine.Configuration.Archive;

@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes.Secrets;
 
 namespace ZabbixDR.Engine.Configuration.Archive;

@@ -1,6 +1,4 @@
-using System.Text.Json;
 using System.Text.Json.Serialization;
-using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Configuration.Archive;
 

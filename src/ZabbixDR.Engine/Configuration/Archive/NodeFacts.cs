@@ -1,8 +1,6 @@
 using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Configuration.Addresses;
 using ZabbixDR.Engine.Configuration.Packages;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Configuration.Archive;
 

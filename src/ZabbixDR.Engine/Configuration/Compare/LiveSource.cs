@@ -1,7 +1,6 @@
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.Tar;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Configuration.Compare;
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Paths;
 

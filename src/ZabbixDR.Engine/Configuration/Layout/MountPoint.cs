@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Configuration.Layout;
 
 /// <summary>A mounted file system other than the root.</summary>

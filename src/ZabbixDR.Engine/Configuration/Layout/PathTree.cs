@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Configuration.Archive;
-using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Configuration.Layout;
 

@@ -1,10 +1,5 @@
-using System.Globalization;
-using System.Text;
 using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Configuration.Paths;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Configuration.Others;
 

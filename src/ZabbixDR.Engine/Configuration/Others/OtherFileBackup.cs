@@ -1,10 +1,7 @@
-using System.Text;
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Configuration.Tar;
-using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes.Secrets;
 
 namespace ZabbixDR.Engine.Configuration.Others;

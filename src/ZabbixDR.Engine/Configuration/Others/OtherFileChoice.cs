@@ -1,6 +1,4 @@
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Configuration.Tar;
-using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Configuration.Others;
 

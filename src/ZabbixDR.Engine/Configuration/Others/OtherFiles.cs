@@ -2,7 +2,6 @@ using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Compare;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.References;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Configuration.Others;
 

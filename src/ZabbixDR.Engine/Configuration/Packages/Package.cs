@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Configuration.Packages;
 
 /// <summary>An installed package. The name has the architecture only if that is not the host's own.</summary>

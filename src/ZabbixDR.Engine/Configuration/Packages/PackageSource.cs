@@ -1,7 +1,3 @@
-using System.Text;
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Configuration.Packages;
 
 /// <summary>A file that defines package sources or module streams, or a public key.</summary>

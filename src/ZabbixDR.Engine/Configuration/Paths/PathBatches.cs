@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace ZabbixDR.Engine.Configuration.Paths;
 
 /// <summary>A command must fit into one SSH packet, so a long list of paths is divided among several.</summary>

@@ -1,6 +1,3 @@
-using System.Text;
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Configuration.Paths;
 
 /// <summary>Paths on a node that may have the shell's wildcards. Each includes everything below it.</summary>

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.Configuration.Paths;
 
 /// <summary>The files that configure a database host: Patroni's, or a single server's own.</summary>

@@ -1,10 +1,5 @@
-using System.Globalization;
-using System.Text;
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Configuration.Others;
 using ZabbixDR.Engine.Configuration.Paths;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Configuration.References;
 

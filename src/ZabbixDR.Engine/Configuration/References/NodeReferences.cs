@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Paths;
 

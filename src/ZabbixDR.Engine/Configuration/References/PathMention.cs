@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Nodes.Files;
-
 namespace ZabbixDR.Engine.Configuration.References;
 
 /// <summary>

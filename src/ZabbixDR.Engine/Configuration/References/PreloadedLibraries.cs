@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Configuration.References;
 
 /// <summary>Reads from PostgreSQL's configuration files which libraries it needs to start.</summary>

@@ -1,7 +1,5 @@
 using ZabbixDR.Engine.Configuration.Paths;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Configuration.References;
 

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Configuration.Store;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Store;
 
 namespace ZabbixDR.Engine.Configuration.Scripted;

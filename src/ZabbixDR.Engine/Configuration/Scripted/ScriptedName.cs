@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Configuration.Scripted;
 
 /// <summary>The names that backup scripts give their archives: <c>zabbix-config-20260314_030000.tar.gz</c>.</summary>

@@ -1,6 +1,3 @@
-using System.Text;
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Configuration.Scripted;
 
 /// <summary>Finds the node to which a part of a script's archive belongs. The archive does not say it.</summary>

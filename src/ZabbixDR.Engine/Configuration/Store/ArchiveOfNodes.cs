@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Configuration.Store;
 
 /// <summary>An archive, and the nodes whose files are taken from it.</summary>

@@ -1,9 +1,6 @@
 using System.Security.Cryptography;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Scripted;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Store;
 
 namespace ZabbixDR.Engine.Configuration.Store;

@@ -1,6 +1,4 @@
-using System.Globalization;
 using ZabbixDR.Engine.Configuration.Archive;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Sudo;
 
 namespace ZabbixDR.Engine.Configuration.Store;

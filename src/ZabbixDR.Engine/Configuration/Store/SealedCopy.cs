@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using ZabbixDR.Engine.Configuration.Archive;
-using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes.Secrets;
 
 namespace ZabbixDR.Engine.Configuration.Store;

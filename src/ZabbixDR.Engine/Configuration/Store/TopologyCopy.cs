@@ -1,10 +1,6 @@
 using System.Formats.Tar;
 using System.IO.Compression;
-using System.Text;
-using System.Text.Json;
-using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes.Secrets;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Configuration.Store;
 

@@ -1,7 +1,6 @@
 using System.Formats.Tar;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Paths;
-using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes.Ssh;
 
 namespace ZabbixDR.Engine.Configuration.Tar;

@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Configuration.Others;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Configuration.Services;
-using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Configuration.Tar;
 

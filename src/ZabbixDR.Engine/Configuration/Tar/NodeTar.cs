@@ -1,8 +1,6 @@
-using System.Text;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.References;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Configuration.Tar;
 

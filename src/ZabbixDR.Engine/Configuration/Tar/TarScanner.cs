@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text;
 using ZabbixDR.Engine.Configuration.Archive;
 
 namespace ZabbixDR.Engine.Configuration.Tar;

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace ZabbixDR.Engine.Etcd.Bolt;
 
 /// <summary>Reports damage in a database file, with its position.</summary>

@@ -1,6 +1,4 @@
 using ZabbixDR.Engine.Etcd.Transport;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
 
 namespace ZabbixDR.Engine.Etcd.Config;

@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-
 namespace ZabbixDR.Engine.Etcd.Config;
 
 /// <summary>A WAL directory outside the member's data (<c>wal-dir</c>). A recovery moves it with the data.</summary>

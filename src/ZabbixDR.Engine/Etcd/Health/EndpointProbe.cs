@@ -1,4 +1,3 @@
-using System.Globalization;
 using Etcdserverpb;
 using ZabbixDR.Engine.Etcd.Transport;
 

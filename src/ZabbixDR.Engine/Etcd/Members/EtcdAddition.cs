@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Etcd.Transport;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Etcd.Members;
 

@@ -1,6 +1,4 @@
-using System.Globalization;
 using ZabbixDR.Engine.Etcd.Transport;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Etcd.Members;
 

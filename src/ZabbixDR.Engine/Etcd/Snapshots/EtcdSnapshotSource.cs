@@ -1,8 +1,6 @@
-using System.Globalization;
 using Grpc.Core;
 using ZabbixDR.Engine.Etcd.Bolt;
 using ZabbixDR.Engine.Etcd.Transport;
-using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Etcd.Snapshots;
 

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace ZabbixDR.Engine.Etcd.Snapshots;
 
 /// <summary>

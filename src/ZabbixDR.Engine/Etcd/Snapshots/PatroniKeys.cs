@@ -1,6 +1,3 @@
-using System.Text;
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Etcd.Snapshots;
 
 /// <summary>Collects Patroni's keys in etcd from a series of changes, in the order of their revisions.</summary>

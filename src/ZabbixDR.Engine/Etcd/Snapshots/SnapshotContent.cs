@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Numerics;
 using System.Security.Cryptography;
-using System.Text;
 using ZabbixDR.Engine.Etcd.Bolt;
 
 namespace ZabbixDR.Engine.Etcd.Snapshots;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Microsoft.Win32.SafeHandles;
-using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Etcd.Snapshots;
 

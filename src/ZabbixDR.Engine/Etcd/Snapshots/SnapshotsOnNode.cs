@@ -1,6 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Sudo;
 
 namespace ZabbixDR.Engine.Etcd.Snapshots;

@@ -3,7 +3,6 @@ using Etcdserverpb;
 using Grpc.Core;
 using ZabbixDR.Engine.Etcd.Health;
 using ZabbixDR.Engine.Etcd.Snapshots;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Etcd.Transport;
 

@@ -1,6 +1,4 @@
 using ZabbixDR.Engine.Etcd.Config;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Secrets;
 
 namespace ZabbixDR.Engine.Etcd.Transport;

@@ -1,8 +1,5 @@
-using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Etcd.Members;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
 
 namespace ZabbixDR.Engine.Etcd.Transport;

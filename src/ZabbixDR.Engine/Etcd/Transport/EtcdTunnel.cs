@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Streams;
 
 namespace ZabbixDR.Engine.Etcd.Transport;

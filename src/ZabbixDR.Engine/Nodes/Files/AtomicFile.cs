@@ -1,4 +1,3 @@
-using System.Globalization;
 using ZabbixDR.Engine.Nodes.Processes;
 
 namespace ZabbixDR.Engine.Nodes.Files;

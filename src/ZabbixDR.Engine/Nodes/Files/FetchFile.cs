@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Nodes.Files;
 

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace ZabbixDR.Engine.Nodes.Files;
 
 /// <summary>A line of fstab(5).</summary>

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace ZabbixDR.Engine.Nodes.Files;
 
 /// <summary>Errors for files on a node.</summary>

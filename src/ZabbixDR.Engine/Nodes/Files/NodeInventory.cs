@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Formats.Tar;
 using System.IO.Enumeration;
-using System.Text;
 
 namespace ZabbixDR.Engine.Nodes.Files;
 

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Files;
-
 namespace ZabbixDR.Engine.Nodes.Files;
 
 /// <summary>Reads shell scripts that are sent to nodes from embedded files.</summary>

@@ -1,7 +1,5 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Nodes.Probes;
 

@@ -1,6 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Nodes.Files;
-
 namespace ZabbixDR.Engine.Nodes.Probes;
 
 /// <summary>The disk space of the file system that holds a path on a node.</summary>

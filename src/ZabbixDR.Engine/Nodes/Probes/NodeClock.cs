@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace ZabbixDR.Engine.Nodes.Probes;
 
 /// <summary>The difference between a node's clock and this machine's.</summary>

@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.Nodes.Probes;
 
 /// <summary>Detects the operating system of a node.</summary>

@@ -1,6 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.Nodes.Probes;
 
 /// <summary>Checks whether a node accepts the login, and reads its host name, uptime and operating system.</summary>

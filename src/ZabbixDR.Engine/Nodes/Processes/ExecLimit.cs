@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace ZabbixDR.Engine.Nodes.Processes;
 
 /// <summary>The size of the arguments with which Linux starts a program (execve(2)).</summary>

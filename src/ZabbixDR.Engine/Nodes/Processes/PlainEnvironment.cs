@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes.Files;
-
 namespace ZabbixDR.Engine.Nodes.Processes;
 
 /// <summary>The environment of each command. It is set behind the login, and again behind sudo.</summary>

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace ZabbixDR.Engine.Nodes.Processes;
 
 /// <summary>Writes the input of a program on a node and reads its errors, so that no pipe blocks it.</summary>

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace ZabbixDR.Engine.Nodes.Processes;
 
 /// <summary>The signals that end programs, by name without SIG (signal(7), the numbers of x86 and ARM).</summary>

@@ -1,6 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Secrets;
 
 namespace ZabbixDR.Engine.Nodes.Processes;

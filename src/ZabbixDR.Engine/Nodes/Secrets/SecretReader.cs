@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Files;
-
 namespace ZabbixDR.Engine.Nodes.Secrets;
 
 /// <summary>Reads the secrets that the topology refers to.</summary>

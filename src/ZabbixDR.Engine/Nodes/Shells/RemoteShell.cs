@@ -1,5 +1,3 @@
-using System.Text;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Processes;
 using ZabbixDR.Engine.Nodes.Streams;
 

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace ZabbixDR.Engine.Nodes.Ssh;
 
 /// <summary>

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
 using Renci.SshNet;
 using ZabbixDR.Engine.Nodes.Secrets;
 

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Nodes.Ssh;
 
 /// <summary>Finds the files that match a pattern of glob(7).</summary>

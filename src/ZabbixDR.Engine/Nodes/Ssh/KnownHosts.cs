@@ -1,6 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
-using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Nodes.Ssh;
 

@@ -1,6 +1,3 @@
-using System.Text;
-using ZabbixDR.Engine.Files;
-
 namespace ZabbixDR.Engine.Nodes.Ssh;
 
 /// <summary>

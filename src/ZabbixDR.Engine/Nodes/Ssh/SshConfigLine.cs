@@ -1,6 +1,3 @@
-using System.Text;
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Nodes.Ssh;
 
 /// <summary>A line of ssh_config(5): <c>Keyword arguments</c> or <c>Keyword=arguments</c>.</summary>

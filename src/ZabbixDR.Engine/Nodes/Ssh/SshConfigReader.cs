@@ -1,7 +1,4 @@
-using System.Globalization;
 using System.IO.Enumeration;
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Nodes.Ssh;
 

@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using Renci.SshNet.Common;
-using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes.Processes;
 
 namespace ZabbixDR.Engine.Nodes.Ssh;

@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Nodes.Ssh;
 
 /// <summary>A hop of ProxyJump: <c>[user@]host[:port]</c> or <c>ssh://[user@]host[:port]</c>.</summary>

@@ -1,6 +1,5 @@
 using Renci.SshNet;
 using Renci.SshNet.Common;
-using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Nodes.Ssh;
 

@@ -1,4 +1,3 @@
-using System.Text;
 using ZabbixDR.Engine.Nodes.Processes;
 
 namespace ZabbixDR.Engine.Nodes.Streams;

@@ -1,7 +1,3 @@
-using System.Globalization;
-using System.Text;
-using ZabbixDR.Engine.Files;
-
 namespace ZabbixDR.Engine.Nodes.Streams;
 
 /// <summary>

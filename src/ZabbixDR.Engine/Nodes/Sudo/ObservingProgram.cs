@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Files;
-
 namespace ZabbixDR.Engine.Nodes.Sudo;
 
 /// <summary>

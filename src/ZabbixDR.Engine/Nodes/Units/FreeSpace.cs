@@ -1,6 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Nodes.Files;
-
 namespace ZabbixDR.Engine.Nodes.Units;
 
 /// <summary>

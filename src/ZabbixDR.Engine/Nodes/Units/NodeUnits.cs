@@ -1,4 +1,3 @@
-using System.Text;
 using ZabbixDR.Engine.Nodes.Streams;
 
 namespace ZabbixDR.Engine.Nodes.Units;

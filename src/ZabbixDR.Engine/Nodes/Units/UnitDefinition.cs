@@ -1,8 +1,3 @@
-using System.Text;
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes.Files;
-
 namespace ZabbixDR.Engine.Nodes.Units;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace ZabbixDR.Engine.Nodes.Units;
 
 /// <summary>What systemctl show says about a unit. Reading it throws the errors of <see cref="INode"/>.</summary>

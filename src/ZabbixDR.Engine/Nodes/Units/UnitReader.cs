@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace ZabbixDR.Engine.Nodes.Units;
 
 /// <summary>Reads a unit's state from systemd and from the unit's folder.</summary>

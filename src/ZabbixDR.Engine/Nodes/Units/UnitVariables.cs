@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Nodes.Units;
 
 /// <summary>Reads environment variables as systemd.exec(5) describes them. The last assignment counts.</summary>

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Nodes.Units;
 
 /// <summary>Reads and writes the words of a command in a unit (systemd.service(5), "Command lines").</summary>

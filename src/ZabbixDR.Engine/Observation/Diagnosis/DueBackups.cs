@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Observation.Diagnosis;

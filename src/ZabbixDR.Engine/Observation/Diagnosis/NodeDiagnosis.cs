@@ -1,12 +1,7 @@
 using ZabbixDR.Engine.Configuration.Services;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Config;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Waits;
-using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Observation.Diagnosis;

@@ -1,8 +1,5 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Leftovers;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Observation.Diagnosis;
 

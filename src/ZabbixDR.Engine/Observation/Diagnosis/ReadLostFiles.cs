@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Files;
-
 namespace ZabbixDR.Engine.Observation.Diagnosis;
 
 /// <summary>

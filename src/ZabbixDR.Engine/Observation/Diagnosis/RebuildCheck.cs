@@ -1,13 +1,9 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation.History;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.PgBackRest.Wal;
-using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Observation.Diagnosis;
 

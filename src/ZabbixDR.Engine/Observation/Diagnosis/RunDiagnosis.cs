@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Runs.Leftovers;
 
 namespace ZabbixDR.Engine.Observation.Diagnosis;

@@ -1,7 +1,4 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.PgBackRest.Wal;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Observation.Diagnosis;

@@ -1,7 +1,4 @@
 using System.Data.Common;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Observation.Diagnosis;
 

@@ -1,7 +1,5 @@
 using System.Net;
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Patroni.Config;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Observation.Drift;
 

@@ -1,7 +1,5 @@
 using System.Net;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.PgBackRest.Config;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Observation.Drift;
 

@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Postgres;
-
 namespace ZabbixDR.Engine.Observation.Drift;
 
 /// <summary>Compares the settings on the hosts and in the archive with the topology, and with each other.</summary>

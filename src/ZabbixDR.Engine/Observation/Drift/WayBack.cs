@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Observation.Drift;
 
 /// <summary>The advice for a return to a backup set of another major version of PostgreSQL.</summary>

@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Wal;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Observation.History;
 

@@ -1,9 +1,5 @@
-using System.Globalization;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.PgBackRest.Wal;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Leftovers;
 
 namespace ZabbixDR.Engine.Observation.History;

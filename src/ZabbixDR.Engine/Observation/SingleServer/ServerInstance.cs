@@ -1,8 +1,4 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Observation.SingleServer;
 

@@ -1,7 +1,5 @@
 using System.Net;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Repository;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Observation.Storage;
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Patroni.Config;
 

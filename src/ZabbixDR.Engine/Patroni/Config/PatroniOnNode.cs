@@ -1,9 +1,6 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Nodes.Units;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Patroni.Config;
 

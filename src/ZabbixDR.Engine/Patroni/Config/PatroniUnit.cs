@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
 
 namespace ZabbixDR.Engine.Patroni.Config;

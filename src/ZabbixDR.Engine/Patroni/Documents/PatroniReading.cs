@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text.Json;
-
 namespace ZabbixDR.Engine.Patroni.Documents;
 
 /// <summary>Converts Patroni's documents into the module's records.</summary>

@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace ZabbixDR.Engine.Patroni.Documents;
 
 /// <summary>Reads a member's tags as patroni/tags.py does.</summary>

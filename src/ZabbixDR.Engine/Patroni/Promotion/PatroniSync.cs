@@ -1,4 +1,3 @@
-using System.Text.Json;
 using ZabbixDR.Engine.Patroni.Documents;
 
 namespace ZabbixDR.Engine.Patroni.Promotion;

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Patroni.Rest;
 

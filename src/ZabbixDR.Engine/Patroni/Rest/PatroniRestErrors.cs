@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Config;
 
 namespace ZabbixDR.Engine.Patroni.Rest;

@@ -1,8 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Patroni.Rest;
 

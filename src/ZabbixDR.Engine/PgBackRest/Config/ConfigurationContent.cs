@@ -1,6 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.PgBackRest.Config;
 
 /// <summary>The content of a node's pgbackrest.conf according to the topology.</summary>

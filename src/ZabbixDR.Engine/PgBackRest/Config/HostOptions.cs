@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.PgBackRest.Config;
 
 /// <summary>

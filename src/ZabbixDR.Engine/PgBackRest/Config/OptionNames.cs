@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.PgBackRest.Config;
 
 /// <summary>The names and scopes of pgBackRest's options (build/config.yaml).</summary>

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace ZabbixDR.Engine.PgBackRest.Config;
 
 /// <summary>What pgBackRest keeps in one repository (src/command/expire/expire.c). Null sets no limit.</summary>

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace ZabbixDR.Engine.PgBackRest.Config;
 
 /// <summary>A PostgreSQL server in a stanza: the options pgN-*. pgBackRest ignores them in [global].</summary>

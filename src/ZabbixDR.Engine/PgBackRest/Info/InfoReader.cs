@@ -1,8 +1,5 @@
 using System.Buffers;
 using System.Collections.ObjectModel;
-using System.Globalization;
-using System.Text;
-using System.Text.Json;
 
 namespace ZabbixDR.Engine.PgBackRest.Info;
 

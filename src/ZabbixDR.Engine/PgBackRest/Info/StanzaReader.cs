@@ -1,5 +1,4 @@
 using System.Buffers;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Keeping;
 using ZabbixDR.Engine.PgBackRest.Output;
 

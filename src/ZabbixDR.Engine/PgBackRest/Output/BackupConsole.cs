@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.PgBackRest.Config;
 
 namespace ZabbixDR.Engine.PgBackRest.Output;

@@ -1,8 +1,4 @@
 using System.Buffers;
-using System.Globalization;
-using System.Text;
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.PgBackRest.Output;
 

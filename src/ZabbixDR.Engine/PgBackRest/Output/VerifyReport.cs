@@ -1,7 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.PgBackRest.Output;
 
 /// <summary>

@@ -1,6 +1,4 @@
-using System.Globalization;
 using System.Security.Cryptography;
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Store;
 
 namespace ZabbixDR.Engine.PgBackRest.Repository;

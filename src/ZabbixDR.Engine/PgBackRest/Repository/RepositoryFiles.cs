@@ -1,8 +1,4 @@
 using System.Security.Cryptography;
-using System.Text.Json;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Processes;
 using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.Store;

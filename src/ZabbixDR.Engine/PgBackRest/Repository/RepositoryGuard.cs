@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 
 namespace ZabbixDR.Engine.PgBackRest.Repository;

@@ -1,5 +1,3 @@
-using System.Text;
-using System.Text.Json;
 using ZabbixDR.Engine.Nodes.Streams;
 
 namespace ZabbixDR.Engine.PgBackRest.Repository;

@@ -1,5 +1,3 @@
-using System.Text.Json;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.PgBackRest.Wal;

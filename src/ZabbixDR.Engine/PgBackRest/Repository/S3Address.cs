@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.PgBackRest.Repository;
 
 /// <summary>Where pgBackRest connects to an object store (src/storage/s3/helper.c).</summary>

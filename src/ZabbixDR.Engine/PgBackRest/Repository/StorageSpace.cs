@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 
 namespace ZabbixDR.Engine.PgBackRest.Repository;

@@ -1,6 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.PgBackRest.Restore;
 
 /// <summary>The command lines that restore a backup set, and that fetch WAL for its recovery.</summary>

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Output;
 
 namespace ZabbixDR.Engine.PgBackRest.Restore;

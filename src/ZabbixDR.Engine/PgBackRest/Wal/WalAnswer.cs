@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text;
-
 namespace ZabbixDR.Engine.PgBackRest.Wal;
 
 /// <summary>The result of a search in a WAL segment.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using ZabbixDR.Engine.PgBackRest.Repository;
 
 namespace ZabbixDR.Engine.PgBackRest.Wal;

@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.PgBackRest.Wal;
 
 /// <summary>A segment with the next name that does not continue the records before it. A replay ends there.</summary>

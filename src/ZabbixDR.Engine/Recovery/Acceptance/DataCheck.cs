@@ -1,9 +1,4 @@
-using System.Text.Json;
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.PgBackRest;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Acceptance;

@@ -1,9 +1,5 @@
-using System.Globalization;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Wal;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.Acceptance;
 

@@ -1,10 +1,6 @@
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Configuration.Packages;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
-using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Acceptance;

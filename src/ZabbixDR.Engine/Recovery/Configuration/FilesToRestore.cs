@@ -2,8 +2,6 @@ using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Compare;
 using ZabbixDR.Engine.Configuration.Others;
 using ZabbixDR.Engine.Configuration.Store;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 namespace ZabbixDR.Engine.Recovery.Configuration;

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Runs.Journals;
 

@@ -1,7 +1,4 @@
-using System.Globalization;
-using System.Text;
 using ZabbixDR.Engine.PgBackRest.Output;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.Copy;
 

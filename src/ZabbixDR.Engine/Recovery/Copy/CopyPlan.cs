@@ -1,9 +1,5 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.PgBackRest.Restore;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
 
 namespace ZabbixDR.Engine.Recovery.Copy;

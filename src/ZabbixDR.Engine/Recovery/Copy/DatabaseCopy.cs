@@ -1,7 +1,3 @@
-using System.Text;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
-
 namespace ZabbixDR.Engine.Recovery.Copy;
 
 /// <summary>A copy of the database as it was at some time, beside the service.</summary>

@@ -1,11 +1,3 @@
-using System.Globalization;
-using System.Text.Json;
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
-
 namespace ZabbixDR.Engine.Recovery.Copy;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Recovery.Copy;
 
 /// <summary>Work that the user has confirmed, with the receivers of its progress and its warnings.</summary>

@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Postgres;
-
 namespace ZabbixDR.Engine.Recovery.Copy;
 
 /// <summary>The search for functions that a superuser would run for the owner of a table.</summary>

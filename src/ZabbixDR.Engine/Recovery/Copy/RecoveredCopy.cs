@@ -1,7 +1,3 @@
-using System.Globalization;
-using System.Text;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Recovery.Copy;
 
 /// <summary>A copy that was read at some stops.</summary>

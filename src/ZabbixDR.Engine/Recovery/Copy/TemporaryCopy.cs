@@ -1,8 +1,5 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Recovery.Targets;
-using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Copy;
 

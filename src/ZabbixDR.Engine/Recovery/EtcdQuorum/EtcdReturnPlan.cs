@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;

@@ -1,6 +1,4 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.EtcdQuorum;

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
@@ -6,7 +5,6 @@ using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore;

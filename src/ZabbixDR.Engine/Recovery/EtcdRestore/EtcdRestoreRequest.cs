@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;

@@ -1,8 +1,6 @@
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Etcd.Snapshots;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore;

@@ -1,6 +1,4 @@
 using ZabbixDR.Engine.Configuration.Layout;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.PgBackRest.Keeping;
@@ -18,7 +16,6 @@ using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Plans;
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Everything.Surviving;
@@ -12,7 +11,6 @@ using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Recovery.Targets;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;

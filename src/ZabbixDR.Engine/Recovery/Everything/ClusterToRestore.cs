@@ -1,9 +1,6 @@
 using ZabbixDR.Engine.Configuration.Layout;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Config;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Everything.Surviving;
 using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;

@@ -2,7 +2,6 @@ using Etcdserverpb;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Etcd.Transport;
 using ZabbixDR.Engine.Patroni.Config;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Recovery.Everything;

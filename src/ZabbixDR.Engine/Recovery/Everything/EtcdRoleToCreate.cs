@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Authpb;
 using Google.Protobuf;
 using ZabbixDR.Engine.Etcd;

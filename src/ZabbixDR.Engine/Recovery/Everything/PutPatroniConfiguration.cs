@@ -2,7 +2,6 @@ using ZabbixDR.Engine.Configuration.Addresses;
 using ZabbixDR.Engine.Etcd.Snapshots;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
-using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Everything;
 

@@ -1,7 +1,4 @@
 using ZabbixDR.Engine.Configuration.Store;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Config;

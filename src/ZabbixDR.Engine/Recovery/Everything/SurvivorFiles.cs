@@ -1,6 +1,4 @@
 using ZabbixDR.Engine.Configuration.Compare;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Recovery.Everything.Surviving;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;

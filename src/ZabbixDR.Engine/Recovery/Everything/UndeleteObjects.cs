@@ -1,7 +1,4 @@
 using ZabbixDR.Engine.Backups.Buckets;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Everything;
 

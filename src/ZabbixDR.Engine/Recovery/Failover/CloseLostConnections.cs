@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Runs;
-
 namespace ZabbixDR.Engine.Recovery.Failover;
 
 /// <summary>

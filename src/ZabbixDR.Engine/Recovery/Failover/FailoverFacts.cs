@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 
 namespace ZabbixDR.Engine.Recovery.Failover;

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Patroni;
@@ -9,9 +7,7 @@ using ZabbixDR.Engine.Recovery.Steps.Hooks;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Failover;
 

@@ -1,7 +1,5 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Promotion;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 
 namespace ZabbixDR.Engine.Recovery.Failover;

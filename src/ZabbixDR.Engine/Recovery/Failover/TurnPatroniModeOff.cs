@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Recovery.Failover;

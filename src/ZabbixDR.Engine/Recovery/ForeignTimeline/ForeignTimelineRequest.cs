@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;

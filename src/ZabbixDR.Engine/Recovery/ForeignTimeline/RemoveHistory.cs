@@ -1,8 +1,4 @@
-using System.Globalization;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.ForeignTimeline;
 

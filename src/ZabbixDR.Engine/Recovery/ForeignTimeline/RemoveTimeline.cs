@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Runs;
-
 namespace ZabbixDR.Engine.Recovery.ForeignTimeline;
 
 /// <summary>Removes a foreign timeline from the archive, its history file last.</summary>

@@ -1,7 +1,4 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;

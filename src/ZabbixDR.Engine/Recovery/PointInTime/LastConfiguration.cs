@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 

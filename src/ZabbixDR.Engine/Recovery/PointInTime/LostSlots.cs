@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-
 namespace ZabbixDR.Engine.Recovery.PointInTime;
 
 /// <summary>No backup has the replication slots. Patroni makes those of its standbys again.</summary>

@@ -1,10 +1,4 @@
 using System.Buffers.Binary;
-using System.Globalization;
-using System.Text;
-using System.Text.Json;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime;
 

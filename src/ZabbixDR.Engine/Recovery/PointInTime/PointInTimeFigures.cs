@@ -1,6 +1,4 @@
-using System.Globalization;
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;

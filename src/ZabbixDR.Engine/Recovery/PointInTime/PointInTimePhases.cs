@@ -1,7 +1,4 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Restore;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Files;

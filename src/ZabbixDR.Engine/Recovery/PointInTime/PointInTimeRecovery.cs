@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
@@ -8,7 +7,6 @@ using ZabbixDR.Engine.Recovery.Steps.History;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime;
 

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy.Space;
 using ZabbixDR.Engine.Recovery.Steps.History;
 using ZabbixDR.Engine.Runs.Locks;

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Configuration.Addresses;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Runs.Journals;

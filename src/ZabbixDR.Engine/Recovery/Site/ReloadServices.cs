@@ -1,10 +1,6 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Site;
 

@@ -1,10 +1,6 @@
-using System.Text;
 using ZabbixDR.Engine.Configuration.Addresses;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Recovery.Site;

@@ -1,7 +1,5 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Configuration.Services;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.PgBackRest.Wal;

@@ -1,13 +1,10 @@
 using ZabbixDR.Engine.Configuration.Addresses;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs.Plans;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Site;
 

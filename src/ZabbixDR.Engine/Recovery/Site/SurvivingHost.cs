@@ -1,13 +1,9 @@
-using System.Text;
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Addresses;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Compare;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.References;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 

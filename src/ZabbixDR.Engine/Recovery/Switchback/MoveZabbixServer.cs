@@ -1,12 +1,8 @@
-using System.Globalization;
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Switchback;
 

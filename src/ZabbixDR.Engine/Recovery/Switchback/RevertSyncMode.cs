@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Patroni.Documents;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Prerequisites;
 using ZabbixDR.Engine.Runs.Waits;
 

@@ -1,8 +1,6 @@
-using System.Globalization;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Documents;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Prerequisites;
 using ZabbixDR.Engine.Runs.Waits;

@@ -1,5 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Journals;

@@ -1,7 +1,3 @@
-using System.Text.Json;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
 
 namespace ZabbixDR.Engine.Recovery.Table;

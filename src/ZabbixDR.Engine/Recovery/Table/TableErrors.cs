@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy.Space;
 
 namespace ZabbixDR.Engine.Recovery.Table;

@@ -1,6 +1,3 @@
-using System.Text.Json;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Copy.Space;
 

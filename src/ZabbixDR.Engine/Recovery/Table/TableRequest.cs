@@ -1,5 +1,3 @@
-using System.Text;
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Recovery.Copy;
 
 namespace ZabbixDR.Engine.Recovery.Table;

@@ -1,5 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.PgBackRest.Wal;
 
 namespace ZabbixDR.Engine.Recovery.Targets;

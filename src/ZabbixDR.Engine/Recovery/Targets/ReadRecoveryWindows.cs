@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.PgBackRest.Wal;

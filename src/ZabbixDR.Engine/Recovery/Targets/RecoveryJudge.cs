@@ -1,7 +1,5 @@
-using System.Globalization;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.PgBackRest.Wal;
 
 namespace ZabbixDR.Engine.Recovery.Targets;

@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Acceptance;
 
 namespace ZabbixDR.Engine.Recovery.Targets;

@@ -1,6 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.Recovery.Targets;
 
 /// <summary>The text of a target time, as users type and read it. A time without an offset needs a time zone.</summary>

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Postgres;
-
 namespace ZabbixDR.Engine.Recovery.Targets;
 
 /// <summary>The upper edge of a recovery window.</summary>

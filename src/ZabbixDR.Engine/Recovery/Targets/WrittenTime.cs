@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Recovery.Targets;
 
 /// <summary>A date and a time of day as a program printed them, before the time zone is applied.</summary>

@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Recovery.Targets;
 
 /// <summary>Time zones as people and programs write them: an offset, a name or an abbreviation.</summary>

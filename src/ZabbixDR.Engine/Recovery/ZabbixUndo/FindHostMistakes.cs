@@ -1,6 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.ZabbixUndo;

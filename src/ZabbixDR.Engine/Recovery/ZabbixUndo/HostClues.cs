@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text.Json;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.ZabbixUndo;

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Recovery.ZabbixUndo;
 
 /// <summary>The errors of bringing hosts back.</summary>

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Recovery.Targets.Transactions;
 
 namespace ZabbixDR.Engine.Recovery.ZabbixUndo;

@@ -1,7 +1,4 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.ZabbixUndo;
 

@@ -1,6 +1,4 @@
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Recovery.Targets.Transactions;
 using ZabbixDR.Engine.Recovery.ZabbixUndo.Values;

@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text.Json;
-using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.ZabbixUndo.Change;
 using ZabbixDR.Engine.Zabbix;

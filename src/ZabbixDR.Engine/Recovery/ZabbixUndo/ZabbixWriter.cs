@@ -1,8 +1,4 @@
-using System.Text.Json;
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Targets.Transactions;
 using ZabbixDR.Engine.Runs.Locks;

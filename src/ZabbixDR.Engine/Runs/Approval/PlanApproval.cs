@@ -1,7 +1,3 @@
-using System.Globalization;
-using System.Text;
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Runs.Approval;
 
 /// <summary>An approval in a plan file: a YAML document after the plan.</summary>

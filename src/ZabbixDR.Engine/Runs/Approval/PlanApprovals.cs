@@ -1,4 +1,3 @@
-using System.Text.Json;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Runs.Approval;

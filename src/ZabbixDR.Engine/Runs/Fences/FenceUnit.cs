@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Runs.Fences;

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Runs.Fences;

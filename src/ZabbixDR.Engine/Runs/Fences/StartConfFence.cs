@@ -1,7 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.Runs.Fences;
 
 /// <summary>

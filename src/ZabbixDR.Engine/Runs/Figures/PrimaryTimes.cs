@@ -1,7 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
-
 namespace ZabbixDR.Engine.Runs.Figures;
 
 /// <summary>Asks the primary since when it accepts writes, and what it had replayed before.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Runs.Figures;

@@ -1,7 +1,5 @@
 using System.Buffers;
 using System.Collections.Concurrent;
-using System.Text;
-using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Runs.Journals;

@@ -1,9 +1,5 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Runs.Plans;
 using JournalCopy = (
     string Place,

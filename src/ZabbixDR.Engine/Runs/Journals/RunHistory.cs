@@ -1,4 +1,3 @@
-using System.Text.Json;
 using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;

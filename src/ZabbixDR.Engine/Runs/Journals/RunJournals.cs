@@ -1,7 +1,3 @@
-using System.Text;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Runs.Journals;

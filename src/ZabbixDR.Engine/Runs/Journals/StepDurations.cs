@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Runs.Journals;

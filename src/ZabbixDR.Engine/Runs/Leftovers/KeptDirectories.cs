@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-
 namespace ZabbixDR.Engine.Runs.Leftovers;
 
 /// <summary>Finds the directories that recoveries have kept beside PostgreSQL's data directory.</summary>

@@ -1,10 +1,7 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Plans;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Runs.Leftovers;
 

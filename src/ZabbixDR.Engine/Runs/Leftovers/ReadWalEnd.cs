@@ -1,12 +1,5 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.PgBackRest.Wal;
-using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Runs.Leftovers;
 

@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Runs.Leftovers;
 

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Patroni.Config;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Runs.Leftovers;

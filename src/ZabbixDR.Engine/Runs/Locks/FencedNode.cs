@@ -1,6 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Runs.Locks;
 
 /// <summary>

@@ -1,8 +1,3 @@
-using System.Globalization;
-using System.Text.Json;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-
 namespace ZabbixDR.Engine.Runs.Locks;
 
 /// <summary>

@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni;
 
 namespace ZabbixDR.Engine.Runs.Locks;

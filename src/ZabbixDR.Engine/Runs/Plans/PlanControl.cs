@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Runs.Plans;

@@ -1,6 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json;
-using System.Text.RegularExpressions;
 
 namespace ZabbixDR.Engine.Runs.Plans;
 

@@ -1,6 +1,3 @@
-using System.Text.Json;
-using ZabbixDR.Engine.Files;
-
 namespace ZabbixDR.Engine.Runs.Plans;
 
 /// <summary>Stores plans as readable JSON files.</summary>

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-
 namespace ZabbixDR.Engine.Runs.Prerequisites;
 
 /// <summary>

@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Runs.Prerequisites;
 
 /// <summary>A user of a node can run a program.</summary>

@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Postgres;
-
 namespace ZabbixDR.Engine.Runs.Prerequisites;
 
 /// <summary>A server's owner can log in with psql. Of a stopped server, only the program is tried.</summary>

@@ -1,9 +1,4 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Runs.Prerequisites;
 

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes.Units;
 
 namespace ZabbixDR.Engine.Runs.Prerequisites;

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.PgBackRest.Wal;
 
 namespace ZabbixDR.Engine.Runs.Prerequisites;

@@ -1,12 +1,9 @@
 using System.Collections.Concurrent;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Runs.Locks;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Runs.Waits;
 

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Runs.Waits;
 
 /// <summary>The words in which the services of a deployment and systemd name a cause.</summary>

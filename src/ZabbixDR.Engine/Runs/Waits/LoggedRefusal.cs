@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Runs.Waits;
 
 /// <summary>An error of PostgreSQL in the log of a Zabbix server.</summary>

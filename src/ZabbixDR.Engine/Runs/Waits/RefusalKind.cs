@@ -1,7 +1,3 @@
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.Runs.Waits;
 
 /// <summary>

@@ -1,14 +1,9 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Etcd.Config;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Sudo;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Runs.Waits.Logs;
-using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Runs.Waits;

@@ -1,5 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
 
 namespace ZabbixDR.Engine.Runs.Waits;

@@ -1,7 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Runs.Waits;
 
 /// <summary>Tells whether units copy or replay data, whichever program does it.</summary>

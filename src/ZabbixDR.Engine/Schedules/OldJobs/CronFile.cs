@@ -1,6 +1,3 @@
-using System.Text;
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Schedules.OldJobs;
 
 /// <summary>A file that cron runs: a table as in crontab(5), or a script in a folder such as /etc/cron.daily.</summary>

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace ZabbixDR.Engine.Schedules.OldJobs;
 
 /// <summary>How often a job runs in a week, closely enough to compare two schedules.</summary>

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.PgBackRest.Config;
 
 namespace ZabbixDR.Engine.Schedules.OldJobs;

@@ -1,10 +1,5 @@
-using System.Globalization;
 using System.Runtime.CompilerServices;
-using System.Text;
 using ZabbixDR.Engine.Configuration.Layout;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Sudo;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Schedules.Windows;

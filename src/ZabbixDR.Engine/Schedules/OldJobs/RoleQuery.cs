@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Schedules.OldJobs;
 
 /// <summary>

@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.Setup.Initialization;
 
 /// <summary>A repository that the user has named, as the keys of the topology's pgbackrest.repository.</summary>

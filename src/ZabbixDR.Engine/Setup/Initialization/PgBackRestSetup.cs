@@ -1,11 +1,8 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Mounting;
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Repository;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Setup.Initialization;
 

@@ -1,6 +1,4 @@
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Setup.Initialization;
 

@@ -1,6 +1,3 @@
-using System.Text;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Yaml;
 
 namespace ZabbixDR.Engine.Setup.Initialization;

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Topology;
-
 namespace ZabbixDR.Engine.Setup.Initialization;
 
 /// <summary>The settings that a protected deployment needs, where the user has made no choice.</summary>

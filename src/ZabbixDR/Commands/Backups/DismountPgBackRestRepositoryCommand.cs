@@ -1,7 +1,5 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Backups.Mounting;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Backups;
 

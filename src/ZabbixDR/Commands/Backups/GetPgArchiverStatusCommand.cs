@@ -1,6 +1,4 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Backups;
 

@@ -1,11 +1,7 @@
-using System.Management.Automation;
-using ZabbixDR.Completers;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.Recovery.Targets;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Backups;
 

@@ -1,9 +1,6 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.Recovery.Targets;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Backups;
 

@@ -1,8 +1,5 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Backups;
 

@@ -1,9 +1,6 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.PgBackRest.Keeping;
 using ZabbixDR.Engine.Recovery.Targets;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Backups;
 

@@ -1,6 +1,4 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Checks.Management;
-using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Checks;
 

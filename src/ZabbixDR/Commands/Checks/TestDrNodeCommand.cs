@@ -1,8 +1,5 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Checks;
 

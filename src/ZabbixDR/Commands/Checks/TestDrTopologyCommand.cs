@@ -1,8 +1,6 @@
-using System.Management.Automation;
 using ZabbixDR.Compatibility;
 using ZabbixDR.Engine.Checks.Settings;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Checks;
 

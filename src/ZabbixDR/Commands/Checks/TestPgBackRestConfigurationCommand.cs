@@ -1,10 +1,7 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Checks.Settings;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Checks;
 

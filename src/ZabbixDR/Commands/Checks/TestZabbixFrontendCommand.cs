@@ -1,9 +1,6 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Zabbix;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Checks;
 

@@ -1,8 +1,3 @@
-using System.Management.Automation;
-using ZabbixDR.Completers;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
-
 namespace ZabbixDR.Commands.Cluster;
 
 /// <summary>Adds a node to the etcd cluster, first as a learner and then as a voter.</summary>

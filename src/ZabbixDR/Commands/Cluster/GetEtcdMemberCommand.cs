@@ -1,8 +1,3 @@
-using System.Management.Automation;
-using ZabbixDR.Completers;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
-
 namespace ZabbixDR.Commands.Cluster;
 
 /// <summary>Gets the members of the etcd cluster, as the cluster itself lists them.</summary>

@@ -1,6 +1,3 @@
-using System.Management.Automation;
-using ZabbixDR.Pipeline.Cmdlets;
-
 namespace ZabbixDR.Commands.Cluster;
 
 /// <summary>Gets the Patroni cluster: its leader, its replicas and their state.</summary>

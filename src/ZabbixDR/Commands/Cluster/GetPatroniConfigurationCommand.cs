@@ -1,6 +1,3 @@
-using System.Management.Automation;
-using ZabbixDR.Pipeline.Cmdlets;
-
 namespace ZabbixDR.Commands.Cluster;
 
 /// <summary>Gets Patroni's dynamic configuration and the settings that are pending a restart.</summary>

@@ -1,8 +1,4 @@
-using System.Management.Automation;
-using ZabbixDR.Completers;
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Cluster;
 

@@ -1,7 +1,3 @@
-using System.Management.Automation;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
-
 namespace ZabbixDR.Commands.Cluster;
 
 /// <summary>Removes a member from the etcd cluster.</summary>

@@ -1,9 +1,5 @@
-using System.Management.Automation;
-using ZabbixDR.Completers;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Runs.Waits;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Cluster;
 

@@ -1,9 +1,6 @@
 using System.Collections;
-using System.Management.Automation;
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Cluster;
 

@@ -1,6 +1,4 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Cluster;
 

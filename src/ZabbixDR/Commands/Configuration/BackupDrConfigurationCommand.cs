@@ -1,11 +1,7 @@
-using System.Management.Automation;
-using ZabbixDR.Completers;
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Configuration;
 

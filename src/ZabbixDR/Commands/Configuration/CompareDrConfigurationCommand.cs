@@ -1,11 +1,6 @@
-using System.Management.Automation;
-using ZabbixDR.Completers;
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Configuration.Compare;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Output;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Configuration;
 

@@ -1,7 +1,4 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Configuration.Store;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Configuration;
 

@@ -1,7 +1,4 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Evidence.Report;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Evidence;
 

@@ -1,6 +1,4 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Evidence.Runbook;
-using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Evidence;
 

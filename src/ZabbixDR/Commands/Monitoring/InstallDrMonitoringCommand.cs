@@ -1,9 +1,7 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Monitoring;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Zabbix;
-using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Monitoring;
 

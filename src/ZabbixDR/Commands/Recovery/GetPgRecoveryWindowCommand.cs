@@ -1,7 +1,4 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Recovery.Targets;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 

@@ -1,6 +1,4 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Recovery.ForeignTimeline;
-using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Recovery;
 

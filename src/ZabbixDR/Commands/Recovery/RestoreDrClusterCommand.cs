@@ -1,9 +1,5 @@
-using System.Management.Automation;
-using ZabbixDR.Completers;
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Recovery.Everything;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 

@@ -1,10 +1,6 @@
-using System.Management.Automation;
-using ZabbixDR.Completers;
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Recovery.Configuration;
-using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Output;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 

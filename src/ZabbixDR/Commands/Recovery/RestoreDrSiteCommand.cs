@@ -1,9 +1,5 @@
-using System.Management.Automation;
-using ZabbixDR.Completers;
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Recovery.Site;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 

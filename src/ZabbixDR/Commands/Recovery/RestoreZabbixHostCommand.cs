@@ -1,6 +1,4 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Recovery.ZabbixUndo;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 

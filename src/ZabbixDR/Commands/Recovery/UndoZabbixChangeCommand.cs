@@ -1,7 +1,5 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Recovery.ZabbixUndo;
 using ZabbixDR.Engine.Recovery.ZabbixUndo.Change;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 

@@ -1,11 +1,8 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Runs.Approval;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Pipeline;
-using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Output;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Runs;
 

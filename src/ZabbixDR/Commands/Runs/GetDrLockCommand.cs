@@ -1,7 +1,5 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs.Locks;
-using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Runs;
 

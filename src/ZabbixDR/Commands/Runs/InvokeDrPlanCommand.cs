@@ -1,9 +1,6 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Runs.Approval;
 using ZabbixDR.Engine.Runs.Plans;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Runs;
 

@@ -1,6 +1,4 @@
-using System.Management.Automation;
 using ZabbixDR.Compatibility;
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Pipeline;

@@ -1,9 +1,5 @@
-using System.Management.Automation;
-using ZabbixDR.Completers;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Runs;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Runs;
 

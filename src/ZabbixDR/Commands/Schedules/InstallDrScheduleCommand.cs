@@ -1,9 +1,6 @@
-using System.Management.Automation;
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Schedules;
 using ZabbixDR.Engine.Schedules.OldJobs;
-using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Schedules;
 

@@ -1,7 +1,5 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Pipeline;
-using ZabbixDR.Pipeline.Parameters;
 using ZabbixDR.Sessions;
 
 namespace ZabbixDR.Commands.Setup;

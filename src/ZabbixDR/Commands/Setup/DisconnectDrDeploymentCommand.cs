@@ -1,4 +1,3 @@
-using System.Management.Automation;
 using ZabbixDR.Pipeline;
 using ZabbixDR.Sessions;
 

@@ -1,7 +1,3 @@
-using System.Management.Automation;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
-
 namespace ZabbixDR.Commands.Setup;
 
 /// <summary>Gets the deployment as its topology file describes it.</summary>

@@ -1,11 +1,9 @@
 using System.Collections;
-using System.Management.Automation;
 using System.Net;
 using System.Security;
 using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Setup;
 

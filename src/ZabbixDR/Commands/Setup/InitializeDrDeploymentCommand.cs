@@ -1,8 +1,5 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Initialization;
 using ZabbixDR.Pipeline;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 using ZabbixDR.Sessions;
 
 namespace ZabbixDR.Commands.Setup;

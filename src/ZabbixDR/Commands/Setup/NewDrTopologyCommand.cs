@@ -1,10 +1,7 @@
 using System.Collections;
-using System.Management.Automation;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Setup;
 using ZabbixDR.Engine.Topology;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 using ZabbixDR.Sessions;
 
 namespace ZabbixDR.Commands.Setup;

@@ -1,9 +1,6 @@
 using System.Collections;
-using System.Management.Automation;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Setup;
-using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 using ZabbixDR.Sessions;
 
 namespace ZabbixDR.Commands.Setup;

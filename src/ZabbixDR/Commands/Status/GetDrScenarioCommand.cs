@@ -1,7 +1,5 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.Status;
-using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Status;
 

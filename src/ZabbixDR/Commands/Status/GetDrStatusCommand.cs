@@ -1,6 +1,4 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Status;
-using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Output;
 
 namespace ZabbixDR.Commands.Status;

@@ -1,7 +1,3 @@
-using System.Management.Automation;
-using ZabbixDR.Engine;
-using ZabbixDR.Pipeline.Parameters;
-
 namespace ZabbixDR.Pipeline.Cmdlets;
 
 /// <summary>A cmdlet that has no topology yet, and takes the login to the nodes as parameters.</summary>

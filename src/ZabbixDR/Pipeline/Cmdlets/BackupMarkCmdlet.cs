@@ -1,10 +1,6 @@
-using System.Management.Automation;
-using ZabbixDR.Completers;
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.PgBackRest;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Pipeline.Cmdlets;
 

@@ -1,8 +1,3 @@
-using System.Management.Automation;
-using ZabbixDR.Completers;
-using ZabbixDR.Engine;
-using ZabbixDR.Pipeline.Parameters;
-
 namespace ZabbixDR.Pipeline.Cmdlets;
 
 /// <summary>A cmdlet that changes nodes.</summary>

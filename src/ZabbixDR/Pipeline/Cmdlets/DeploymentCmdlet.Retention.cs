@@ -1,4 +1,3 @@
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.Nodes;

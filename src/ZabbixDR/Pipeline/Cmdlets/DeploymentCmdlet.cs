@@ -1,11 +1,8 @@
 using System.Collections;
-using System.Management.Automation;
 using System.Runtime.CompilerServices;
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Pipeline.Parameters;
 using ZabbixDR.Sessions;
 
 namespace ZabbixDR.Pipeline.Cmdlets;

@@ -1,6 +1,4 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Monitoring;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Pipeline.Cmdlets;
 

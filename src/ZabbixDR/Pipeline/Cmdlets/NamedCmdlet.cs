@@ -1,5 +1,3 @@
-using ZabbixDR.Pipeline.Parameters;
-
 namespace ZabbixDR.Pipeline.Cmdlets;
 
 /// <summary>

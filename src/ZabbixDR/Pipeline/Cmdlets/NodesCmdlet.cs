@@ -1,4 +1,3 @@
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Pipeline.Cmdlets;

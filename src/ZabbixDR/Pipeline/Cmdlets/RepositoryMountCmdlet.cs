@@ -1,8 +1,5 @@
-using System.Management.Automation;
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Backups.Mounting;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Pipeline.Cmdlets;
 

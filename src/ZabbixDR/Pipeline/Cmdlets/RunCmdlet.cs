@@ -1,4 +1,3 @@
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Recovery;
 using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.History;

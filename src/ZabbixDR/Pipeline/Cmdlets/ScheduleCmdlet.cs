@@ -1,9 +1,5 @@
-using System.Management.Automation;
-using ZabbixDR.Completers;
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Schedules;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Pipeline.Cmdlets;
 

@@ -1,7 +1,5 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Pipeline.Cmdlets;
 

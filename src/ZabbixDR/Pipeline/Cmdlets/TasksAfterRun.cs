@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using ZabbixDR.Commands.Recovery;
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;

@@ -1,6 +1,4 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Pipeline.Cmdlets;
 

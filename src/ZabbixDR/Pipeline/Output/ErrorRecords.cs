@@ -1,5 +1,3 @@
-using System.Management.Automation;
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Cluster;
 
 namespace ZabbixDR.Pipeline.Output;

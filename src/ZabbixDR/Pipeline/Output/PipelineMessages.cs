@@ -1,5 +1,3 @@
-using ZabbixDR.Engine;
-
 namespace ZabbixDR.Pipeline.Output;
 
 /// <summary>

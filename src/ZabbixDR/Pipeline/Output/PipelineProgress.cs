@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Management.Automation;
-using ZabbixDR.Engine;
 
 namespace ZabbixDR.Pipeline.Output;
 

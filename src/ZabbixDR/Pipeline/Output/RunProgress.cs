@@ -1,5 +1,4 @@
 using System.Globalization;
-using ZabbixDR.Engine;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Pipeline.Output;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Management.Automation;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Pipeline.Parameters;

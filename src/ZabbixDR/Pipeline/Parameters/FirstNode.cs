@@ -1,6 +1,5 @@
 using System.Collections.ObjectModel;
 using System.Management.Automation.Host;
-using ZabbixDR.Engine;
 
 namespace ZabbixDR.Pipeline.Parameters;
 

@@ -1,8 +1,6 @@
 using System.Collections;
 using System.Globalization;
-using System.Management.Automation;
 using System.Text.Json.Nodes;
-using ZabbixDR.Engine;
 
 namespace ZabbixDR.Pipeline.Parameters;
 

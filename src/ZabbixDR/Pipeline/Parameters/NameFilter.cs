@@ -1,5 +1,3 @@
-using System.Management.Automation;
-
 namespace ZabbixDR.Pipeline.Parameters;
 
 /// <summary>Names and patterns that the user gave, as arguments or through the pipeline.</summary>

@@ -1,6 +1,4 @@
 using System.Collections;
-using System.Management.Automation;
-using ZabbixDR.Engine;
 
 namespace ZabbixDR.Pipeline.Parameters;
 

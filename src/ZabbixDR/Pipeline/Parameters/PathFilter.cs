@@ -1,4 +1,3 @@
-using System.Management.Automation;
 using ZabbixDR.Engine.Recovery.Configuration;
 
 namespace ZabbixDR.Pipeline.Parameters;

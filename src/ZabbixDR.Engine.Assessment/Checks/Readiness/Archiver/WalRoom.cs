@@ -1,10 +1,6 @@
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Wal;
-using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Archiver;
 

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Backups;
 
 /// <summary>The newest backup of any type is recent: a recovery starts from it.</summary>

@@ -1,7 +1,4 @@
 using ZabbixDR.Engine.Backups.Keeping;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Keeping;
 using ZabbixDR.Engine.Schedules;

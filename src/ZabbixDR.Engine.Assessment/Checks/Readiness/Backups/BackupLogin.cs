@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Checks.Readiness.Cluster;
 using ZabbixDR.Engine.Checks.Trials;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Backups;
 

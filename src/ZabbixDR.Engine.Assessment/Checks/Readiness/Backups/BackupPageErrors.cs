@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Info;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Backups;

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Backups;
 
 /// <summary>The newest full backup is recent: all other backup sets depend on one.</summary>

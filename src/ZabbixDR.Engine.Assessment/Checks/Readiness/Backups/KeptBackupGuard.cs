@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Backups.Keeping;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Keeping;
 

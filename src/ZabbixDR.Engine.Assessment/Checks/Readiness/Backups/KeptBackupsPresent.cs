@@ -1,7 +1,5 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Keeping;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Backups;

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Backups;
 
 /// <summary>The database has page checksums. Without them, a backup copies damaged pages unnoticed.</summary>

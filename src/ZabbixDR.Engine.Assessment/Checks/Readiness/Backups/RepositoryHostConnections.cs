@@ -1,11 +1,7 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Checks.Trials;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Config;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Backups;
 

@@ -1,6 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Cluster;
 
 /// <summary>A standby with recovery_min_apply_delay must replay the delayed WAL before it accepts writes.</summary>

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Cluster;
 
 /// <summary>A standby follows the primary, Patroni would promote it, and Zabbix could work with its database.</summary>

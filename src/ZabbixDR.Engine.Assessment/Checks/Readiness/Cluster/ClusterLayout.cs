@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Cluster;
 
 /// <summary>Names a layout that is not supported. The other checks would only report its effects.</summary>

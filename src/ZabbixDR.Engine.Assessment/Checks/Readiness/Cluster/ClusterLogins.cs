@@ -1,13 +1,8 @@
-using System.Globalization;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Patroni.Documents;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Cluster;
 

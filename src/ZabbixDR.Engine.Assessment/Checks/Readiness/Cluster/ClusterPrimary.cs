@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Cluster;
 
 /// <summary>Exactly one node is a running primary, according to both Patroni and PostgreSQL.</summary>

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Cluster;
 
 /// <summary>

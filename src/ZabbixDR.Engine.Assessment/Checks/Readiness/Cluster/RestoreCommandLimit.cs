@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Backups.Archiving;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Cluster;
 

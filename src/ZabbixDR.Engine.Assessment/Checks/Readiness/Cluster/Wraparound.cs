@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Postgres;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Cluster;
 
 /// <summary>

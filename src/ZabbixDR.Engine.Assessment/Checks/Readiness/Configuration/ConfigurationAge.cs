@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Configuration;
 
 /// <summary>The newest archive of the configuration files is recent and contains every node.</summary>

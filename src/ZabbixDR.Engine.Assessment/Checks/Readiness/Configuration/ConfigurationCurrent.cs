@@ -4,8 +4,6 @@ using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.Services;
 using ZabbixDR.Engine.Configuration.Store;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Configuration;

@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Archive;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Configuration;
 

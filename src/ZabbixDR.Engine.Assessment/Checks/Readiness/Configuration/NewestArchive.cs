@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Configuration;
 
 /// <summary>The newest configuration archive of this machine.</summary>

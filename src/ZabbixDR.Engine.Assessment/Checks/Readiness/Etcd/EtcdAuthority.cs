@@ -1,7 +1,5 @@
 using System.Security.Cryptography;
 using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Etcd;
 

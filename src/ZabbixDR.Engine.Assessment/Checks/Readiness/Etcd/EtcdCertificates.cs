@@ -1,9 +1,7 @@
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Etcd.Config;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Etcd;
 

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Etcd;
 
 /// <summary>Every etcd member is healthy. One result for each member.</summary>

@@ -1,9 +1,6 @@
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Etcd.Config;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Streams;
-using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Etcd;
 

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Etcd;
 
 /// <summary>At its quota, etcd raises the alarm NOSPACE and refuses writes. Patroni then loses its lock.</summary>

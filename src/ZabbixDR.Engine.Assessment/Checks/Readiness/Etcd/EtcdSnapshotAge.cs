@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Etcd;
 

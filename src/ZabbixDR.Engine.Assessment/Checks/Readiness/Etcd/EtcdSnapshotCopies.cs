@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Etcd.Snapshots;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Etcd;
 

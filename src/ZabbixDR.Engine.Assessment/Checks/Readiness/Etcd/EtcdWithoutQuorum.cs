@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Etcd;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Nodes;

@@ -1,9 +1,5 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Nodes;
 

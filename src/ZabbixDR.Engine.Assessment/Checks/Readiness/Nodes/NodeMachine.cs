@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Nodes;

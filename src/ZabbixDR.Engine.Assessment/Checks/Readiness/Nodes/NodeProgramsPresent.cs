@@ -1,6 +1,4 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Nodes;
 

@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Nodes;
 
 /// <summary>The login user has the rights of a profile.</summary>

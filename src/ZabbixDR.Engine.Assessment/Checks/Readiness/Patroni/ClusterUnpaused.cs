@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Patroni;
 
 /// <summary>Patroni is not paused. A paused cluster does not fail over, and no recovery starts.</summary>

@@ -1,7 +1,6 @@
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Nodes.Secrets;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Patroni.Documents;

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Patroni;
 
 /// <summary>Patroni's failsafe mode is on. The primary then survives the loss of etcd alone.</summary>

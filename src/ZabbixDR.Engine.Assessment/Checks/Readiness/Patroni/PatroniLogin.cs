@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Patroni;
 
 /// <summary>Each Patroni accepts changes from this machine. Reading its state needs no login.</summary>

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Backups.Archiving;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Config;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Patroni;

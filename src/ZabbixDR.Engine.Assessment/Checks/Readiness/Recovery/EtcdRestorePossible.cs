@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Checks.Readiness.Etcd;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
 

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Failover;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Recovery;

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Recovery;

@@ -1,9 +1,5 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Recovery;
 

@@ -1,9 +1,5 @@
-using System.Globalization;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.History;
 using ZabbixDR.Engine.PgBackRest.Wal;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Recovery;

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Targets;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Recovery;

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Recovery;
 
 /// <summary>The copy for an undo can leave the history out. Debian's default settings do not allow that.</summary>

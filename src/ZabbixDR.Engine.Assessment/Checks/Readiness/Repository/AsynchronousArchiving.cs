@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Archiving;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Config;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Repository;

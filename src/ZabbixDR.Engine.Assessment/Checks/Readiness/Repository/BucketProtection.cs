@@ -1,6 +1,4 @@
 using ZabbixDR.Engine.Backups.Buckets;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Repository;
 

@@ -1,7 +1,5 @@
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Store;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Snapshots;
 using ZabbixDR.Engine.Store;
 

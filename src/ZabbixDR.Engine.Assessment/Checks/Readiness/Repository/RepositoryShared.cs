@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Repository;
 
 /// <summary>A stanza on each server is not one repository: a standby must see what the primary stores.</summary>

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Repository;
 
 /// <summary>Some backups outlive the loss of any one site.</summary>

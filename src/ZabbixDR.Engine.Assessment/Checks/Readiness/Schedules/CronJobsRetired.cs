@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Nodes.Units;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Schedules.OldJobs;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Schedules;

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Schedules;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Schedules;

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Server;
 
 /// <summary>A single server accepts writes, and is the instance that the topology describes.</summary>

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Server;
 
 /// <summary>No high-availability program manages the server that the topology declares as a single one.</summary>

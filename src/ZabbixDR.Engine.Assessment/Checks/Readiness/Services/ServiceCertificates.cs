@@ -1,14 +1,10 @@
 using ZabbixDR.Engine.Checks.Readiness.Patroni;
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Secrets;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Config;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Services;
 

@@ -1,7 +1,4 @@
 using ZabbixDR.Engine.Checks.Trials;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Services;
 

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Checks.Trials;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Zabbix;
 

@@ -1,12 +1,8 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Checks.Trials;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Services;
 

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Configuration.Compare;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Zabbix;
 

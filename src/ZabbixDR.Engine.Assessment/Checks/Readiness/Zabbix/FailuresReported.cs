@@ -1,6 +1,4 @@
 using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Zabbix;

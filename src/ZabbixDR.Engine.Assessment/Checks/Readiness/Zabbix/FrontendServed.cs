@@ -2,7 +2,6 @@ using System.Net;
 using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Configuration.Compare;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Zabbix;
 

@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Configuration.Compare;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Zabbix;
 

@@ -1,6 +1,4 @@
 using ZabbixDR.Engine.Checks.Readiness.Configuration;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Zabbix;
 

@@ -1,8 +1,4 @@
 using ZabbixDR.Engine.Checks.Trials;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Zabbix;
 

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Observation;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Zabbix;
 
 /// <summary>One Zabbix server is active. If there are several, another one is a standby.</summary>

@@ -1,7 +1,4 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.Copy.Drill;
 

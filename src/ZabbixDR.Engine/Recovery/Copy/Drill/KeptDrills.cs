@@ -1,8 +1,3 @@
-using System.Text.Json;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-
 namespace ZabbixDR.Engine.Recovery.Copy.Drill;
 
 /// <summary>

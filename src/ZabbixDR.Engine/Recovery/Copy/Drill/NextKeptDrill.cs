@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Recovery.Targets;
 
 namespace ZabbixDR.Engine.Recovery.Copy.Drill;

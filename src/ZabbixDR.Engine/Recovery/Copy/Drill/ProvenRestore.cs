@@ -1,9 +1,4 @@
-using System.Globalization;
-using System.Text.Json;
 using System.Text.Json.Serialization;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Recovery.Copy.Drill;
 

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.Zabbix;
 

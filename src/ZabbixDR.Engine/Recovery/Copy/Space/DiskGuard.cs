@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Recovery.Copy.Space;
 
 /// <summary>Keeps a write to the database in use from filling a disk of the primary or of a standby.</summary>

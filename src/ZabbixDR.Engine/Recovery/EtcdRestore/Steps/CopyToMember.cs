@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Runs;
-
 namespace ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 
 /// <summary>Copies the file from which a member is restored to that member, beside its data.</summary>

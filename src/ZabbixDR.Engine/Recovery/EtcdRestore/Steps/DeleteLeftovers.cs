@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Recovery.Steps.Files;
 

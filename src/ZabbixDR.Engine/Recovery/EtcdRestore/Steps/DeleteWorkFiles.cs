@@ -1,7 +1,5 @@
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
-using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 

@@ -1,8 +1,5 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Waits;

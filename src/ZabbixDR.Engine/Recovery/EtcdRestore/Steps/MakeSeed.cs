@@ -1,12 +1,8 @@
-using System.Globalization;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
-using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 

@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
-using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 

@@ -1,7 +1,5 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Leftovers;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore.Steps;

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.SingleServer;
 

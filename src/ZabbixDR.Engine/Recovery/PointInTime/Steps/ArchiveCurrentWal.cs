@@ -1,9 +1,6 @@
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation.History;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;

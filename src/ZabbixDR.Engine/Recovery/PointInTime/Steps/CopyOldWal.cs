@@ -1,8 +1,5 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
-using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
 

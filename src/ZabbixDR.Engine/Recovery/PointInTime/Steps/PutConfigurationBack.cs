@@ -1,6 +1,4 @@
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
-using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
 

@@ -1,8 +1,4 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
-using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
 

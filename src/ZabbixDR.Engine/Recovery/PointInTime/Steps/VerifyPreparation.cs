@@ -1,8 +1,5 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
-using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
 

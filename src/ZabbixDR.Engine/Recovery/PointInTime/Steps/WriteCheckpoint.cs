@@ -1,7 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Runs;
-
 namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
 
 /// <summary>

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Configuration.Addresses;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Addresses;

@@ -1,11 +1,7 @@
-using System.Text;
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Addresses;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Compare;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 

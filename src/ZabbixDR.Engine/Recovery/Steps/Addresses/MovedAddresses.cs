@@ -2,13 +2,10 @@ using System.Net;
 using System.Net.Sockets;
 using ZabbixDR.Engine.Configuration.Addresses;
 using ZabbixDR.Engine.Configuration.Archive;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Addresses;
 

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using ZabbixDR.Engine.Configuration.Addresses;
-using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Addresses;
 

@@ -1,13 +1,9 @@
 using System.Security.Cryptography;
-using System.Text;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Addresses;
 using ZabbixDR.Engine.Configuration.Compare;
 using ZabbixDR.Engine.Configuration.Tar;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Addresses;

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using ZabbixDR.Engine.Configuration.Archive;
-using ZabbixDR.Engine.Deployment;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 

@@ -1,7 +1,5 @@
-using System.Globalization;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Compare;
-using ZabbixDR.Engine.Deployment;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 

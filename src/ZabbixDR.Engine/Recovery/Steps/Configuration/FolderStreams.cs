@@ -1,7 +1,6 @@
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Compare;
 using ZabbixDR.Engine.Configuration.Tar;
-using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 

@@ -1,9 +1,5 @@
-using System.Globalization;
 using ZabbixDR.Engine.Configuration.References;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Processes;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;

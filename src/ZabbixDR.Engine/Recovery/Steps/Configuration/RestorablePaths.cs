@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Others;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.References;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 

@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 /// <summary>SELinux's module store: it has the administrator's booleans, ports, file contexts and modules.</summary>

@@ -1,10 +1,6 @@
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Configuration.Paths;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Etcd.Transport;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Prerequisites;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd;

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Waits;
 

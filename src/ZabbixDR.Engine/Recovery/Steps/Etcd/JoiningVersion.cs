@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
 

@@ -1,6 +1,4 @@
-using System.Globalization;
 using ZabbixDR.Engine.Etcd.Config;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Runs.Journals;

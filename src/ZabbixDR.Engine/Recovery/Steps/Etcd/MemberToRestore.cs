@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Etcd.Config;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd;

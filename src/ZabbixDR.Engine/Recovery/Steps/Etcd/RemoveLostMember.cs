@@ -1,7 +1,5 @@
-using System.Globalization;
 using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Etcd.Transport;
-using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
 

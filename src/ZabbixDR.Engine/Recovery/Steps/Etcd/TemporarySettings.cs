@@ -1,7 +1,4 @@
-using System.Text;
 using ZabbixDR.Engine.Etcd.Config;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd;

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd;

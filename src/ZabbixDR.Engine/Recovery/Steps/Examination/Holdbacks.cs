@@ -1,4 +1,3 @@
-using System.Text.Json;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Examination;

@@ -1,8 +1,4 @@
-using System.Text.Json;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
-using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Examination;
 

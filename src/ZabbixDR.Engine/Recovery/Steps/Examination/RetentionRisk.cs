@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Examination;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Zabbix;
 

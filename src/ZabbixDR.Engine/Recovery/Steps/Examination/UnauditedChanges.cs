@@ -1,5 +1,3 @@
-using System.Text.Json;
-using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Examination;

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Recovery.Targets.Transactions;
 using ZabbixDR.Engine.Zabbix;

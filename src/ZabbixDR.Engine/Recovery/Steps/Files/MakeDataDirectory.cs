@@ -1,7 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Runs;
-
 namespace ZabbixDR.Engine.Recovery.Steps.Files;
 
 /// <summary>Creates PostgreSQL's data directory: pgBackRest restores only into an existing one.</summary>

@@ -1,7 +1,3 @@
-using System.Globalization;
-using System.Text.Json;
-using ZabbixDR.Engine.Runs;
-
 namespace ZabbixDR.Engine.Recovery.Steps.History;
 
 /// <summary>Reads the lines of carry-history.sql, and tells the user what they say.</summary>

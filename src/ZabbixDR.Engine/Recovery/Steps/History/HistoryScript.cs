@@ -1,9 +1,4 @@
 using System.Formats.Tar;
-using System.Text;
-using System.Text.Json;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Copy.Space;
 using ZabbixDR.Engine.Zabbix;

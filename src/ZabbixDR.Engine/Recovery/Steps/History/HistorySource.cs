@@ -1,5 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;

@@ -1,6 +1,4 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes.Local;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Prerequisites;
 using ZabbixDR.Engine.Runs.Waits;
 

@@ -1,8 +1,3 @@
-using System.Text;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Runs;
-
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 
 /// <summary>Appends the names of the old host's /etc/hosts that the new host lacks.</summary>

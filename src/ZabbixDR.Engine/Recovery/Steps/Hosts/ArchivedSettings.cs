@@ -1,10 +1,6 @@
 using ZabbixDR.Engine.Configuration.Layout;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;

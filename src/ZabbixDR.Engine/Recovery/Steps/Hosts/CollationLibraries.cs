@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 
 /// <summary>The packages of glibc and ICU, by which PostgreSQL sorts text.</summary>

@@ -1,9 +1,6 @@
 using ZabbixDR.Engine.Configuration.Paths;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;

@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.References;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
 using ZabbixDR.Engine.Runs.Waits;
 

@@ -1,12 +1,6 @@
-using System.Globalization;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Leftovers;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 

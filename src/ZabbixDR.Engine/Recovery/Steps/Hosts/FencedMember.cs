@@ -1,6 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 
 /// <summary>Resolves -Fenced for the commands that continue a run.</summary>

@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 
 /// <summary>

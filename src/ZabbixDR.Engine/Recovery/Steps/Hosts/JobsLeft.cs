@@ -1,6 +1,4 @@
 using ZabbixDR.Engine.Configuration.Archive;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 

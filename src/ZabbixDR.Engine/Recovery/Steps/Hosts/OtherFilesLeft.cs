@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Others;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Configuration.Packages;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;

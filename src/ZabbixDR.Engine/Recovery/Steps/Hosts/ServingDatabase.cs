@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;

@@ -1,7 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.PgBackRest.Restore;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 

@@ -1,6 +1,3 @@
-using System.Text.Json;
-using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Ids;

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Postgres;
-
 namespace ZabbixDR.Engine.Recovery.Steps.Passwords;
 
 /// <summary>Which roles of a recovered database need the password of their services.</summary>

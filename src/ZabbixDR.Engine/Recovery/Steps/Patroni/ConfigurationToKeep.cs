@@ -1,10 +1,7 @@
 using System.Text.Json.Nodes;
 using Etcdserverpb;
 using Google.Protobuf;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Config;

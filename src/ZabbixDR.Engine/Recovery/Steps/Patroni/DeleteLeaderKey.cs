@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
 

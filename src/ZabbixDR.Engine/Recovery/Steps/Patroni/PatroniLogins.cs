@@ -1,6 +1,4 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Streams;
 using ZabbixDR.Engine.Runs.Locks;

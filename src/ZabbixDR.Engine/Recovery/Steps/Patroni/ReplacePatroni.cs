@@ -1,7 +1,5 @@
 using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Prerequisites;

@@ -1,7 +1,4 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Documents;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Patroni;

@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Patroni;
-using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
 

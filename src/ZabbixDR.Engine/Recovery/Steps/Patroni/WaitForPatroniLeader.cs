@@ -1,15 +1,10 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Promotion;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Waits;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
 

@@ -1,9 +1,5 @@
-using System.Globalization;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Prerequisites;
 using ZabbixDR.Engine.Runs.Waits;

@@ -1,10 +1,8 @@
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Prerequisites;
 using ZabbixDR.Engine.Runs.Waits;

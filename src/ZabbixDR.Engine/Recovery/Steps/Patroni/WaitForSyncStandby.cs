@@ -1,8 +1,6 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Promotion;
-using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
 

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.Runs.Prerequisites;

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 /// <summary>The recovered server, for SQL that writes. That runs under the run's lock, and is never repeated.</summary>

@@ -1,14 +1,9 @@
-using System.Globalization;
 using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Wal;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Targets;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;

@@ -1,7 +1,4 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Prerequisites;
 

@@ -1,6 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 /// <summary>The room for restored data on a server, and whether the data there can make way for it.</summary>

@@ -1,8 +1,5 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Keeping;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 

@@ -1,6 +1,3 @@
-using System.Text.Json;
-using ZabbixDR.Engine.Runs;
-
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 /// <summary>Makes the findings about recovered data, and takes them through the journal into the result.</summary>

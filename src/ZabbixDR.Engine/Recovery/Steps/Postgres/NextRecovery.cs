@@ -1,7 +1,5 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Targets;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Zabbix;
 

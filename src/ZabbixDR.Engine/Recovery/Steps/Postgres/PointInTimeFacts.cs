@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 /// <summary>The names of the facts that the steps of a point-in-time recovery record for its result.</summary>

@@ -1,9 +1,6 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.History;
 using ZabbixDR.Engine.PgBackRest.Info;
-using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 

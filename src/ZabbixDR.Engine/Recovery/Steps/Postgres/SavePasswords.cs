@@ -1,8 +1,3 @@
-using System.Text;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Locks;
 

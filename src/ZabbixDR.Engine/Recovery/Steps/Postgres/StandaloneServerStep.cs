@@ -1,6 +1,4 @@
 using ZabbixDR.Engine.Nodes.Units;
-using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Prerequisites;
 using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Zabbix;

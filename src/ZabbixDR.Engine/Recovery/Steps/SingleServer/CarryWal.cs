@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.Steps.SingleServer;

@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-
 namespace ZabbixDR.Engine.Recovery.Steps.SingleServer;
 
 /// <summary>Runs a script that writes into a folder of PostgreSQL's owner, as that owner.</summary>

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.PgBackRest.Restore;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs.Journals;

@@ -1,7 +1,4 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
-using ZabbixDR.Engine.Runs;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Systemd;
 

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Configuration.Compare;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Systemd;

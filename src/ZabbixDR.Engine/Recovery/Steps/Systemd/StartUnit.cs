@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Prerequisites;
 using ZabbixDR.Engine.Runs.Waits;
 

@@ -1,8 +1,4 @@
-using System.Text.Json;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Zabbix;

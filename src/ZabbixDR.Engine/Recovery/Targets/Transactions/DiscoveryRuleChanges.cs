@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Targets.Transactions;

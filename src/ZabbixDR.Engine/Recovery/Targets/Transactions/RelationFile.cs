@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
 
 /// <summary>The file of a relation, as the WAL identifies it.</summary>

@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text;
-
 namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
 
 /// <summary>A line of the output of <see cref="WalDumpScript"/>.</summary>

@@ -1,8 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-
 namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
 
 /// <summary>

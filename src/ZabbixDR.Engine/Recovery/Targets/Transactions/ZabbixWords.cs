@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
 
 /// <summary>Says what a transaction did as a user of Zabbix would: "Admin deleted 50 hosts: web01, web02, …".</summary>

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.ZabbixUndo.Change;

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using ZabbixDR.Engine.Recovery.Targets.Transactions;
 using ZabbixDR.Engine.Zabbix;
 

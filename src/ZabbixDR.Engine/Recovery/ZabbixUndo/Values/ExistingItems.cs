@@ -1,4 +1,3 @@
-using System.Globalization;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.ZabbixUndo.Values;

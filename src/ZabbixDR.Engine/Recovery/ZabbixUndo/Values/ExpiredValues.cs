@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Recovery.ZabbixUndo.Change;
 using ZabbixDR.Engine.Zabbix;
 

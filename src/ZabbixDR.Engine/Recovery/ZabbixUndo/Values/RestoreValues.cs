@@ -1,4 +1,3 @@
-using System.Globalization;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.ZabbixUndo.Change;
 using ZabbixDR.Engine.Zabbix;

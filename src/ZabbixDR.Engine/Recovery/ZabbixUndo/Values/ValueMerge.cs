@@ -1,5 +1,3 @@
-using System.Text;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Zabbix;
 

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.ZabbixUndo.Values;

@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace ZabbixDR.Engine.Runs.Waits.Logs;
 
 /// <summary>Reads a record of PostgreSQL's jsonlog, or of Patroni with log.type json.</summary>

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Runs.Waits.Logs;
 
 /// <summary>A line of a log file, or of journalctl's format short-iso.</summary>

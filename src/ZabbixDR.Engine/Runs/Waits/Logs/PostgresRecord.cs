@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Runs.Waits.Logs;
 
 /// <summary>Takes from a record of PostgreSQL what it says about the server, and nothing about a statement.</summary>

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Runs.Waits.Logs;
 
 /// <summary>PostgreSQL appends to its log at each start. The error of an earlier one may be cured by now.</summary>

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Runs.Waits.Logs;
 
 /// <summary>The journal of a Zabbix server with LogType system or console.</summary>

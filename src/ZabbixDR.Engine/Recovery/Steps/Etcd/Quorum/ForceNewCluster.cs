@@ -1,6 +1,4 @@
 using ZabbixDR.Engine.Etcd.Members;
-using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Prerequisites;
 using ZabbixDR.Engine.Runs.Waits;

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;

@@ -1,5 +1,3 @@
-using System.Globalization;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;

@@ -1,0 +1,11 @@
+global using System.Globalization;
+global using System.Text;
+global using System.Text.Json;
+global using System.Text.RegularExpressions;
+global using ZabbixDR.Engine.Deployment;
+global using ZabbixDR.Engine.Files;
+global using ZabbixDR.Engine.Nodes;
+global using ZabbixDR.Engine.Nodes.Files;
+global using ZabbixDR.Engine.Postgres;
+global using ZabbixDR.Engine.Runs;
+global using ZabbixDR.Engine.Topology;
