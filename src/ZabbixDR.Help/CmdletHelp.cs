@@ -7,7 +7,6 @@ namespace ZabbixDR.Help;
 /// <param name="Syntax">The parameter sets, the default one first.</param>
 /// <param name="Parameters">All parameters, by name.</param>
 /// <param name="Outputs">The types that the cmdlet writes.</param>
-/// <param name="Examples">The examples.</param>
 /// <param name="Related">The cmdlets and about topics in the seealso elements.</param>
 public sealed record CmdletHelp(
     string Name,

@@ -3,5 +3,4 @@ namespace ZabbixDR.Help;
 /// <summary>A type that a cmdlet writes.</summary>
 /// <param name="Type">The full name of the type.</param>
 /// <param name="Text">The description.</param>
-/// <param name="Properties">The properties.</param>
 public sealed record OutputHelp(string Type, Prose Text, IReadOnlyList<OutputProperty> Properties);

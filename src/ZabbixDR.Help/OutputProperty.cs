@@ -1,7 +1,6 @@
 namespace ZabbixDR.Help;
 
 /// <summary>A property of an output type.</summary>
-/// <param name="Name">The name.</param>
 /// <param name="Type">The name of its type.</param>
 /// <param name="Text">The description.</param>
 public sealed record OutputProperty(string Name, string Type, Prose Text);

@@ -3,7 +3,6 @@ namespace ZabbixDR.Help;
 /// <summary>The help of a parameter, in one parameter set or for all.</summary>
 public sealed record ParameterHelp
 {
-    /// <summary>The name.</summary>
     public required string Name { get; init; }
 
     /// <summary>The name of the type as in PowerShell, such as <c>String[]</c>.</summary>

@@ -16,7 +16,6 @@ public sealed partial class ProseReader
     public ProseReader(IReadOnlyDictionary<string, string> cmdletsByType) => _cmdletsByType = cmdletsByType;
 
     /// <summary>Reads the paragraphs of an element. Null gives an empty text.</summary>
-    /// <param name="element">The element.</param>
     /// <param name="without">The name of a child element to skip.</param>
     public Prose Read(XElement? element, string? without = null)
     {

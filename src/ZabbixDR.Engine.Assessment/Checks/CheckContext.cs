@@ -16,7 +16,6 @@ internal sealed class CheckContext
     private readonly Lazy<Task<ManagementRecord?>> _record;
 
     /// <summary>Prepares the run. Reads nothing yet.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="thresholds">The limits.</param>
     /// <param name="cancellation">Ends the whole run. The limit of one check ends only its own wait.</param>
     public CheckContext(DeploymentSession deployment, CheckThresholds thresholds, CancellationToken cancellation)
@@ -74,7 +73,6 @@ internal sealed class CheckContext
     public void Add(IEnumerable<DrCheck> results) => _results.AddRange(results);
 
     /// <summary>The id of the first fault on a node that another check found; null if there is none.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="checks">The ids of the checks whose faults can be the cause.</param>
     public string? CauseOn(string node, params string[] checks)
     {

@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Checks.Management;
 
 namespace ZabbixDR.Engine.Checks;
 
-/// <summary>Runs checks.</summary>
 public static class CheckRun
 {
     /// <summary>Runs all readiness checks with the thresholds of the topology.</summary>
@@ -16,7 +15,6 @@ public static class CheckRun
     /// could not be done is an Error: it is never left out. Accepted findings are marked, and so are the warnings that
     /// count as failures.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="ids">The ids of the checks.</param>
     /// <param name="thresholds">The limits.</param>
     /// <param name="cancellation">Ends all checks.</param>

@@ -18,8 +18,6 @@ public static class NodeReadiness
             .Prepend((ReachableId, ReachableTitle, "Logs in to each node, and runs a command."));
 
     /// <summary>Runs all checks on the nodes. The results have the order of the nodes.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="nodes">The nodes.</param>
     /// <param name="profiles">The rights that the login user should have.</param>
     /// <param name="thresholds">The limits.</param>
     /// <param name="throttleLimit">The number of nodes to ask in parallel.</param>

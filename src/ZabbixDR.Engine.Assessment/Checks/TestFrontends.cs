@@ -21,11 +21,9 @@ public static class TestFrontends
     }
 
     /// <summary>Tests all frontends at the same time.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="frontends">The URLs.</param>
     /// <param name="login">The login; null for the API token of the topology.</param>
     /// <param name="timeLimit">The time limit of each request.</param>
-    /// <param name="cancellation">Cancels the test.</param>
     /// <exception cref="DrException">
     /// <c>FrontendLoginMissing</c>, <c>FrontendWithoutTls</c>, and those of reading the secret.
     /// </exception>

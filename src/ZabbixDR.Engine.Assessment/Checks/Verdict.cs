@@ -28,7 +28,6 @@ internal static class Verdict
     /// <summary>Passes if the age is within the limit. A time in the future proves nothing, and fails.</summary>
     /// <param name="node">The node; null if the check is not about one node.</param>
     /// <param name="subject">The beginning of the finding: "the newest backup, LABEL,".</param>
-    /// <param name="age">The age.</param>
     /// <param name="limit">The maximum age.</param>
     /// <param name="remediation">What to do if it is older.</param>
     /// <param name="ifInFuture">What to do if it is dated in the future. Default: the same.</param>

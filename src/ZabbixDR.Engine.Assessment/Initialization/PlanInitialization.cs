@@ -18,7 +18,6 @@ public static class PlanInitialization
     /// <summary>Reads the topology file and the nodes. Changes nothing.</summary>
     /// <param name="connected">The session whose file and logins are used.</param>
     /// <param name="request">The user's choices.</param>
-    /// <param name="cancellation">Ends the planning.</param>
     public static async Task<InitializationPlan> RunAsync(
         DeploymentSession connected, InitializationRequest request, CancellationToken cancellation)
     {

@@ -31,8 +31,6 @@ internal static class AllowedSenders
     }
 
     /// <summary>The call of Zabbix's API that sets the macro; null if the administrator has chosen its value.</summary>
-    /// <param name="hostId">The host.</param>
-    /// <param name="macros">Its macros.</param>
     /// <param name="senders">The value.</param>
     public static (string Method, JsonObject Macro)? Change(string hostId, JsonArray? macros, string senders)
     {

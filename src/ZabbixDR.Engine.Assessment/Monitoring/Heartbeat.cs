@@ -14,7 +14,6 @@ internal static class Heartbeat
     /// <param name="url">The URL. <c>{code}</c> in it becomes 0 if all is well, and else 1.</param>
     /// <param name="place">Where the URL is stored.</param>
     /// <param name="isWell">Whether the deployment is ready, and Zabbix took the results.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>HeartbeatFailed</c>.</exception>
     public static async Task CallAsync(Secret url, SecretReference place, bool isWell, CancellationToken cancellation)
     {

@@ -39,10 +39,8 @@ public sealed class InstallMonitoring
     private string Host => SendToZabbix.HostOf(_topology);
 
     /// <summary>Reads the secrets, and finds a frontend that works. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="frontends">The URLs of the frontends.</param>
     /// <param name="login">The login; null for the API token of the topology.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>FrontendsSilent</c>, and those of <see cref="TestFrontends"/>.</exception>
     public static async Task<InstallMonitoring> PrepareAsync(
         DeploymentSession deployment,

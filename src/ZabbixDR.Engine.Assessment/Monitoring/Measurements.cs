@@ -16,7 +16,6 @@ internal readonly record struct Measured<T>(T? Value, string WhyNot)
     where T : struct;
 
 /// <summary>A repository.</summary>
-/// <param name="Number">Its number.</param>
 /// <param name="Backup">The end of its newest backup.</param>
 /// <param name="FullBackup">The end of its newest full backup.</param>
 /// <param name="Window">The length of the recovery window that reaches until now; zero if none does.</param>

@@ -1,7 +1,6 @@
 namespace ZabbixDR.Engine.Monitoring;
 
 /// <summary>Tells the receivers. One that fails keeps nothing from the others.</summary>
-/// <param name="deployment">The deployment.</param>
 /// <param name="report">What they are told.</param>
 public sealed class SendMetrics(DeploymentSession deployment, MetricReport report)
 {
@@ -37,7 +36,6 @@ public sealed class SendMetrics(DeploymentSession deployment, MetricReport repor
     /// </param>
     /// <param name="timeLimit">The longest wait until Zabbix has the items.</param>
     /// <param name="progress">Receives what it waits for.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public async Task RunAsync(
         bool isForAll, TimeSpan timeLimit, IProgress<OperationProgress>? progress, CancellationToken cancellation)
     {

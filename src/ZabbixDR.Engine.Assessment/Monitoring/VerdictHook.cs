@@ -9,7 +9,6 @@ namespace ZabbixDR.Engine.Monitoring;
 /// Calls the user's command when there is news: another verdict, a check that begins to fail, or a Zabbix that stops
 /// or resumes taking the results. A deployment that is already not ready must not hide the next fault.
 /// </summary>
-/// <param name="command">The command.</param>
 /// <param name="stateFile">The file with what the command was last told.</param>
 internal sealed class VerdictHook(string command, string stateFile)
 {
@@ -28,7 +27,6 @@ internal sealed class VerdictHook(string command, string stateFile)
     /// <param name="report">A report with a verdict.</param>
     /// <param name="isInZabbix">Whether Zabbix took the results.</param>
     /// <param name="undelivered">Why it did not; null if it did, or if it is not used.</param>
-    /// <param name="cancellation">Ends the command.</param>
     /// <returns>Whether it was called.</returns>
     /// <exception cref="DrException"><c>VerdictHookFailed</c>, and those of writing a file.</exception>
     public async Task<bool> TellAsync(

@@ -92,10 +92,8 @@ public static class JudgeScenario
     public static DrScenario Of(DeploymentState state) => Draft(state).Render(state.At);
 
     /// <summary>Judges a state, and plans the recovery that it advises. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="state">The state, with its diagnosis.</param>
     /// <param name="timeLimit">The user's time limit. The plan gets at least the time of a slow host.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     public static async Task<DrScenario> OfAsync(
         DeploymentSession deployment, DeploymentState state, TimeSpan timeLimit, CancellationToken cancellation)
     {

@@ -120,7 +120,6 @@ internal static class LostService
 
     /// <param name="now">The situation.</param>
     /// <param name="node">The service's node.</param>
-    /// <param name="service">The service.</param>
     /// <param name="remedy">What cures its cause; null if that is not known.</param>
     /// <param name="failure">Why this machine's request to it failed; null if there was none.</param>
     /// <param name="scenario">The scenario so far.</param>

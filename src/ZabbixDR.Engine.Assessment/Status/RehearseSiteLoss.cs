@@ -42,10 +42,8 @@ public sealed class RehearseSiteLoss
     public UserQuestion Question => _restore.Question;
 
     /// <summary>Does everything but the restore. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="site">The site; null for that of the primary.</param>
     /// <param name="node">The node for the restore; null for the first suitable one at another site.</param>
-    /// <param name="cancellation">Cancels the preparation.</param>
     /// <exception cref="DrException">
     /// <c>SiteUnknown</c>, <c>BackupsLostToo</c>, and those of <see cref="RunDrill.PrepareAsync"/>.
     /// </exception>

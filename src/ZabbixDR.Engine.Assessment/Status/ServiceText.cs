@@ -19,7 +19,6 @@ internal static class ServiceText
     };
 
     /// <summary>The state of a member of Patroni.</summary>
-    /// <param name="member">The member.</param>
     /// <param name="isSynchronous">Whether it can be promoted without losing data.</param>
     /// <param name="isFollowing">Whether it receives the primary's WAL.</param>
     public static string Of(PatroniMember member, bool isSynchronous, bool isFollowing)

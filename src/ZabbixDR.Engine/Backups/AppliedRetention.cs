@@ -26,10 +26,8 @@ internal static class AppliedRetention
     /// <summary>
     /// Reads the retention of expire, and then that of backup; none if the configuration cannot be read.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="reader">The node to ask if the repository has no host of its own.</param>
     /// <param name="number">The number of the repository.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public static async Task<IReadOnlyList<Retention>> ReadAsync(
         DeploymentSession deployment, INode reader, int number, CancellationToken cancellation)
     {

@@ -11,7 +11,6 @@ internal static class ArchivedWal
     public const string Query = "SELECT name FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'";
 
     /// <summary>Whether a segment and the history files of all timelines are archived.</summary>
-    /// <param name="segment">The segment.</param>
     /// <param name="waiting">The result of <see cref="Query"/>.</param>
     public static bool IsIn(string segment, IEnumerable<string> waiting) =>
         !waiting.Any(name => name == $"{segment}.ready" || name.EndsWith(History, StringComparison.Ordinal));

@@ -33,10 +33,8 @@ internal sealed record BackupSpaceEstimate(IReadOnlyList<PgBackRestBackup> Sets,
         + $"and {Directory} has {ByteSize.ToText(Free)} free";
 
     /// <summary>Makes the estimate; null where there is too little data for one.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="node">The node that will run the backup.</param>
     /// <param name="request">The requested backup.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<BackupSpaceEstimate?> ReadAsync(
         DeploymentSession deployment, INode node, BackupRequest request, CancellationToken cancellation)

@@ -39,11 +39,9 @@ internal sealed record ConcurrentBackupCheck(IReadOnlyList<RunningBackRest> Runn
     }
 
     /// <summary>Waits until no other pgBackRest runs.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="tried">The work that waits, for the error message.</param>
     /// <param name="limit">The longest wait.</param>
     /// <param name="progress">Receives the process that is waited for.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>LockHeld</c>, when another one still runs after the longest wait.</exception>
     public static async Task WaitAsync(
         DeploymentSession deployment,

@@ -4,9 +4,7 @@ using ZabbixDR.Engine.PgBackRest.Config;
 namespace ZabbixDR.Engine.Backups;
 
 /// <summary>Tries the connections of a backup with a configuration file that is not in use yet.</summary>
-/// <param name="deployment">The deployment.</param>
 /// <param name="node">The node of the file.</param>
-/// <param name="path">The file.</param>
 /// <param name="withIncluded">Whether pgBackRest reads included files too.</param>
 internal sealed class ConnectionsOfNewFile(DeploymentSession deployment, INode node, string path, bool withIncluded)
 {

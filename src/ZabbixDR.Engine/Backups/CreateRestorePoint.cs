@@ -6,12 +6,8 @@ namespace ZabbixDR.Engine.Backups;
 public static class CreateRestorePoint
 {
     /// <summary>Makes it.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="primary">The primary.</param>
     /// <param name="name">The name of the restore point.</param>
     /// <param name="limit">The time limit for the archive.</param>
-    /// <param name="permit">The user's confirmation.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>RestorePointNotArchived</c>, and those of the node and psql.</exception>
     public static async Task<PgRestorePoint> RunAsync(
         DeploymentSession deployment, INode primary, string name, TimeSpan limit, ChangePermit permit,

@@ -125,7 +125,6 @@ public sealed class ExpireBackups
     }
 
     /// <summary>Removes the sets, and verifies by info that exactly these are gone.</summary>
-    /// <param name="permit">The user's consent.</param>
     /// <param name="messages">Receives pgBackRest's messages.</param>
     /// <param name="cancellation">Ends it. The next expiry completes what was begun.</param>
     /// <returns>The removed sets.</returns>

@@ -29,11 +29,9 @@ public sealed class GuardedSwitchover
     public IReadOnlyList<INode> Nodes => _switchover.Nodes;
 
     /// <summary>Finds the candidate, and checks that it can take over without a loss. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="candidate">The member that becomes the leader; null for the one with the least lag.</param>
     /// <param name="acceptsLoss">Whether a member may take over whose tags keep it from being synchronous.</param>
     /// <param name="acceptsWalGap">Whether the primary may fail to archive its WAL.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>CandidateMayLackCommits</c>, and those of <see cref="RequireAsync"/> and <see cref="SwitchPatroniOver"/>.
     /// </exception>
@@ -62,7 +60,6 @@ public sealed class GuardedSwitchover
     /// <summary>
     /// Switches over, and waits until the old leader is a replica. The candidate is synchronous at least meanwhile.
     /// </summary>
-    /// <param name="permit">The permission for the change.</param>
     /// <param name="timeLimit">The longest wait for each part.</param>
     /// <param name="progress">Receives what the switchover waits for.</param>
     /// <param name="cancellation">Ends the wait; the switchover goes on.</param>
@@ -86,11 +83,9 @@ public sealed class GuardedSwitchover
     }
 
     /// <summary>The guards of every switchover.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="primary">The node of the primary.</param>
     /// <param name="standby">The candidate, as the primary has it. A standby misses a dead connection.</param>
     /// <param name="acceptsWalGap">Whether the primary may fail to archive its WAL.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>CandidateMayLackCommits</c>, <c>StandbyBehind</c>, <c>ArchivingFails</c>, <c>ServerLacksData</c>, and
     /// <c>LockHeld</c> while a backup runs.

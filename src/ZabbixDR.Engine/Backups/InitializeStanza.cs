@@ -69,11 +69,9 @@ public sealed class InitializeStanza
     private bool IsComplete => IsInEveryRepository(Found) && Found.All(IsOfThisDatabase);
 
     /// <summary>Finds the primary and checks the preconditions. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="upgrade">Whether to upgrade a stanza of another database to the server's.</param>
     /// <param name="force">Whether to do so even if that database has the same version, and backups.</param>
     /// <param name="timeLimit">The longest time for creating the stanza, and for one query to pgBackRest.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>SectionMissing</c>; those of <see cref="FindPrimary"/>, <see cref="RepositoryGuard"/> and
     /// <see cref="PgBackRestClient.StanzasAsync"/>; <c>DataDirectoryDiffers</c>, <c>StanzaOfOtherDatabase</c>,
@@ -119,9 +117,7 @@ public sealed class InitializeStanza
     /// <summary>
     /// Creates the stanza where it is missing, reads it back from every repository, and waits for a WAL segment there.
     /// </summary>
-    /// <param name="permit">The user's consent.</param>
     /// <param name="archiveTimeout">The longest time for the segment to arrive; null to switch none.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <returns>The stanza in each repository.</returns>
     /// <exception cref="DrException">
     /// <c>RunHoldsNode</c>, <c>StanzaUnproven</c>, those of <see cref="PgBackRestErrors.From"/>.

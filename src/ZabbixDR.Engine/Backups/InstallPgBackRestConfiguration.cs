@@ -39,7 +39,6 @@ public sealed class InstallPgBackRestConfiguration
             && file is { Mode: Mode } && file.Owner == Owner && file.Group == Owner;
     }
 
-    /// <summary>The node.</summary>
     public INode Node { get; }
 
     /// <summary>The file.</summary>
@@ -94,10 +93,7 @@ public sealed class InstallPgBackRestConfiguration
         RepositoryHost.AllWithPgBackRest(deployment);
 
     /// <summary>Reads the node's file and makes the new one. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="node">The node.</param>
     /// <param name="merge">Whether to keep comments, and the options that the topology could set and does not.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>RepositoryTypeDiffers</c>, <c>StorageOptionsMissing</c>, <c>ConfigurationElsewhere</c>,
     /// <c>SectionMissing</c>, <c>PlatformUnknown</c>, those of <see cref="NodeFiles"/> and of reading secrets.
@@ -154,14 +150,12 @@ public sealed class InstallPgBackRestConfiguration
     public PgBackRestConfiguration Unchanged() => new() { Node = Node.Name, Path = Path, Changed = false };
 
     /// <summary>Has pgBackRest read the repositories with the new file. A new host can read them only now.</summary>
-    /// <param name="permit">The user's consent.</param>
     /// <param name="force">
     /// Whether to accept a repository that cannot be reached now.
     /// A repository that the new configuration does not open is refused all the same.
     /// </param>
     /// <param name="acceptsLoss">Whether to accept that pgBackRest will delete kept backups.</param>
     /// <param name="timeLimit">The longest time for reading the repositories.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>RepositoryNotOpened</c>, <c>RepositoryUnproven</c>, <c>KeptBackupsUnguarded</c>, <c>RunHoldsNode</c> and
     /// those of <see cref="NodeFiles"/>.

@@ -13,7 +13,6 @@ public static class JudgeRepositories
     public static readonly TimeSpan DefaultArchiveDelay = TimeSpan.FromMinutes(5);
 
     /// <summary>Checks the repositories.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="request">What to check.</param>
     /// <param name="progress">Receives the current repository.</param>
     /// <param name="cancellation">Ends the check, on the node too.</param>

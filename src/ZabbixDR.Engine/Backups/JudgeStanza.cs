@@ -7,9 +7,7 @@ namespace ZabbixDR.Engine.Backups;
 public static class JudgeStanza
 {
     /// <summary>Checks the stanza.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="timeLimit">The longest time for one query to pgBackRest.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <returns>
     /// The stanza in each repository that has it and the primary's WAL, and one failure for each other repository.
     /// </returns>

@@ -12,10 +12,8 @@ namespace ZabbixDR.Engine.Backups;
 public static class ReadBackups
 {
     /// <summary>Asks the primary or, where there is none, the first node with pgBackRest that answers.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="repository">The number of one repository; null for all.</param>
     /// <param name="timeLimit">The longest time for one query to pgBackRest.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <returns>The answer of that node. Where no node answers: no sets, and the failure of each node.</returns>
     /// <exception cref="DrException">
     /// <c>SectionMissing</c>, <c>RepositoryUnknown</c>, and with a primary those of

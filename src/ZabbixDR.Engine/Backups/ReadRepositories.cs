@@ -14,10 +14,8 @@ internal static class ReadRepositories
     public static readonly TimeSpan DefaultTimeLimit = TimeSpan.FromMinutes(5);
 
     /// <summary>Reads the lists.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="repository">The number of one repository; null for all.</param>
     /// <param name="timeLimit">The longest time for one list.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <param name="scope">The WAL to list; null for all.</param>
     /// <exception cref="DrException"><c>SectionMissing</c>, and those of <see cref="ReadBackups"/>.</exception>
     public static Task<RepositoriesRead> RunAsync(

@@ -9,11 +9,9 @@ using ZabbixDR.Engine.PgBackRest.Wal;
 namespace ZabbixDR.Engine.Backups;
 
 /// <summary>Checks one repository. Each fault names its file and what is lost by it.</summary>
-/// <param name="stanza">The stanza.</param>
 /// <param name="content">The content of the repository.</param>
 /// <param name="waiting">The WAL that the primary has not archived yet; null where no primary could be asked.</param>
 /// <param name="archiveDelay">The longest time that finished WAL may wait.</param>
-/// <param name="now">The time.</param>
 /// <checks commands="Test-PgBackRestRepository">
 /// <check id="repository.info">pgBackRest can read the stanza, and reports no fault.</check>
 /// <check id="repository.manifest">Each backup set has its manifests.</check>

@@ -45,7 +45,6 @@ public sealed class TakeBackup
     /// <summary>The node that runs the backup.</summary>
     public INode Node { get; }
 
-    /// <summary>The stanza.</summary>
     public string Stanza => _deployment.PgBackRest.Stanza;
 
     /// <summary>The command that takes the backup.</summary>
@@ -116,8 +115,6 @@ public sealed class TakeBackup
     /// Takes the backup, reads the new set back, and verifies that it is of this database. Only then removes the sets
     /// beyond the retention, unless the new set is damaged.
     /// </summary>
-    /// <param name="permit">The user's consent.</param>
-    /// <param name="progress">Receives the progress.</param>
     /// <param name="messages">Receives pgBackRest's messages.</param>
     /// <param name="cancellation">Ends pgBackRest, on the node too.</param>
     /// <exception cref="DrException">

@@ -41,9 +41,7 @@ public sealed class ConfigurePatroni
     public PatroniConfiguration Found => _found.Configuration;
 
     /// <summary>Compares the desired settings with the current configuration. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="desired">The desired settings, as Patroni's document has them; null removes a key.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>PatroniConfigurationUnfit</c>, <c>PatroniConfigurationUnread</c>.</exception>
     public static async Task<ConfigurePatroni> PrepareAsync(
         DeploymentSession deployment, JsonObject desired, CancellationToken cancellation)

@@ -4,7 +4,6 @@ namespace ZabbixDR.Engine.Cluster;
 
 /// <summary>A member of the Patroni cluster with the node that it runs on.</summary>
 /// <param name="Member">The member, as last read.</param>
-/// <param name="Node">Its node.</param>
 public sealed record PatroniTarget(PatroniMember Member, INode Node)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);

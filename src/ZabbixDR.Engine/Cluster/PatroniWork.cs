@@ -18,11 +18,8 @@ internal sealed class PatroniWork : IAsyncDisposable
     public PatroniChanges Changes { get; }
 
     /// <summary>Takes the locks.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="nodes">The nodes concerned. The change goes through the first one's Patroni.</param>
-    /// <param name="permit">The permission for the change.</param>
     /// <param name="limit">The longest time that the change takes.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>RunHoldsNode</c>, those of <see cref="NodeIdentity"/>, of Patroni and of <see cref="INode"/>.
     /// </exception>

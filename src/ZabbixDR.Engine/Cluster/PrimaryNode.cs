@@ -1,7 +1,6 @@
 namespace ZabbixDR.Engine.Cluster;
 
 /// <summary>The node whose PostgreSQL accepts writes, as last read.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="Timeline">Its current timeline.</param>
 /// <param name="Lsn">Its write position when it was asked.</param>
 /// <param name="SystemIdentifier">The database's system identifier.</param>

@@ -18,10 +18,8 @@ public sealed class ResetPatroniMember
         _target = target;
     }
 
-    /// <summary>The member.</summary>
     public PatroniMember Member => _target.Member;
 
-    /// <summary>Its node.</summary>
     public INode Node => _target.Node;
 
     /// <summary>Finds the member and checks that it can be reinitialized. Changes nothing.</summary>
@@ -40,7 +38,6 @@ public sealed class ResetPatroniMember
     }
 
     /// <summary>Reinitializes the member.</summary>
-    /// <param name="permit">The permission for the change.</param>
     /// <param name="force">Whether Patroni cancels what it is already doing with the member.</param>
     /// <param name="wait">
     /// The longest wait until the member streams; null for no wait. The time needed grows with the database.

@@ -17,7 +17,6 @@ public sealed class RestartPatroniMember
         _target = target;
     }
 
-    /// <summary>The member.</summary>
     public PatroniMember Member => _target.Member;
 
     /// <summary>What is going on, for the progress.</summary>
@@ -50,7 +49,6 @@ public sealed class RestartPatroniMember
     public PatroniRestart Unneeded() => Result(restarted: false, null, TimeSpan.Zero);
 
     /// <summary>Restarts PostgreSQL, and waits until it runs again, and until a replica streams.</summary>
-    /// <param name="permit">The permission for the change.</param>
     /// <param name="onlyPending">Whether to restart only where a setting requires it.</param>
     /// <param name="timeLimit">
     /// The longest wait. The time needed grows with what the shutdown writes and the start replays.

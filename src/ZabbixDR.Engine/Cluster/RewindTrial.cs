@@ -16,10 +16,8 @@ internal static class RewindTrial
         """;
 
     /// <summary>Why Patroni cannot rewind a server; null if it can. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="node">The server that would be rewound.</param>
     /// <param name="source">The running member that it would be rewound from.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException"><c>RewindUntried</c>, and those of Patroni and of the node.</exception>
     public static async Task<string?> FindObstacleAsync(
         DeploymentSession deployment, INode node, PatroniMember source, CancellationToken cancellation)

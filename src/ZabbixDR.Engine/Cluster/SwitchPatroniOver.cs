@@ -47,9 +47,7 @@ internal sealed class SwitchPatroniOver
     internal PatroniCluster Cluster => _cluster;
 
     /// <summary>Finds the primary and the candidate, and checks that it can take over. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="candidate">The member that becomes the leader; null for the one with the least lag.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>CandidateUnfit</c>, <c>CandidateCannotServe</c>, <c>NoCandidate</c>, <c>LeaderUnclear</c>,
     /// <c>PatroniMemberUnknown</c>, and those of <see cref="FindPrimary"/>.

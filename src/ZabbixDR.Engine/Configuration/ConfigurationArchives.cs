@@ -24,10 +24,8 @@ public sealed class ConfigurationArchives
         Names = new ArchiveName(topology.Name);
     }
 
-    /// <summary>The topology.</summary>
     internal DrTopology Topology { get; }
 
-    /// <summary>The nodes.</summary>
     internal NodeSet Nodes { get; }
 
     /// <summary>The names of this deployment's archives.</summary>
@@ -91,8 +89,6 @@ public sealed class ConfigurationArchives
     /// <summary>
     /// Finds for each node the newest archive that has its files, with the main files of its services.
     /// </summary>
-    /// <param name="nodes">The nodes.</param>
-    /// <param name="cancellation">Ends the search.</param>
     /// <param name="before">The time after which archives are left out; null for none.</param>
     /// <returns>The archives, newest first. A node that no archive has is with the newest one.</returns>
     /// <exception cref="DrException">
@@ -147,10 +143,7 @@ public sealed class ConfigurationArchives
     }
 
     /// <summary>Takes the archive that the user has named. That of a script has the files of one host only.</summary>
-    /// <param name="path">Its path.</param>
-    /// <param name="nodes">The nodes.</param>
     /// <param name="needsAll">False to leave out the nodes that a script's archive is not of.</param>
-    /// <param name="cancellation">Ends the reading.</param>
     public async Task<ArchiveOfNodes> ChooseAsync(
         string path, IReadOnlyList<INode> nodes, bool needsAll, CancellationToken cancellation)
     {
@@ -179,7 +172,6 @@ public sealed class ConfigurationArchives
 
     /// <summary>Tells what the user should know before the files of an archive are used.</summary>
     /// <param name="archive">The archive and its nodes.</param>
-    /// <param name="cancellation">Ends the reading.</param>
     /// <returns>Why it is not the newest one, and what it lacks; nothing if it cannot be read.</returns>
     public async Task<IReadOnlyList<string>> DescribeAsync(ArchiveOfNodes archive, CancellationToken cancellation)
     {

@@ -5,7 +5,6 @@ using ZabbixDR.Engine.Configuration.References;
 namespace ZabbixDR.Engine.Configuration;
 
 /// <summary>A node, and what to read on it.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="User">The user that reads; null for the login user.</param>
 /// <param name="Paths">The paths to back up.</param>
 /// <param name="Excluded">The paths to leave out.</param>

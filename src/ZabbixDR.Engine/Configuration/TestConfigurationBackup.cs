@@ -12,7 +12,6 @@ public static class TestConfigurationBackup
     /// <param name="archives">The archives of the deployment.</param>
     /// <param name="node">The node; null for this machine.</param>
     /// <param name="path">The absolute path.</param>
-    /// <param name="cancellation">Ends it.</param>
     /// <returns>The archive. One that cannot be used has a reason.</returns>
     /// <exception cref="DrException">
     /// Those of <see cref="ConfigurationArchives.Key"/>, <see cref="NodeFiles"/> and <see cref="FileErrors"/>.

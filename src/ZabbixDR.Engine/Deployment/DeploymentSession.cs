@@ -80,7 +80,6 @@ public sealed class DeploymentSession : IAsyncDisposable
     /// <summary>The pairs of archived files that were compared; null where the second continues the first.</summary>
     internal ConcurrentDictionary<string, WalBreak?> SeenLinks { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The nodes.</summary>
     public NodeSet Nodes { get; }
 
     /// <summary>The journals of runs on this machine.</summary>

@@ -76,7 +76,6 @@ internal sealed record CmdletCall(string Name) : AdvisedCommand
 }
 
 /// <summary>A program that runs on a node.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="Words">The program and its arguments on the management host, with ssh and sudo.</param>
 internal sealed record ProgramCall(string Node, IReadOnlyList<string> Words) : AdvisedCommand
 {

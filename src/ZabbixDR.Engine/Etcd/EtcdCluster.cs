@@ -45,7 +45,6 @@ public sealed class EtcdCluster
 
     /// <summary>Probes one member. Its failure is part of the result, not an exception.</summary>
     /// <param name="member">The member's name, or its endpoint's URL.</param>
-    /// <param name="cancellation">Ends the probe.</param>
     /// <exception cref="DrException">
     /// <c>EtcdMemberNotInTopology</c>, <c>EtcdCertificateUnreadable</c>, and those of <see cref="SecretReader"/>.
     /// </exception>
@@ -55,7 +54,6 @@ public sealed class EtcdCluster
     /// <summary>Probes one member, and reads its own list of members and a folder of keys.</summary>
     /// <param name="member">The member's name.</param>
     /// <param name="folder">The folder; null for none.</param>
-    /// <param name="cancellation">Ends the probe.</param>
     /// <exception cref="DrException">Those of <see cref="LookAsync"/>.</exception>
     internal async Task<EtcdView> ViewAsync(string member, string? folder, CancellationToken cancellation)
     {
@@ -92,7 +90,6 @@ public sealed class EtcdCluster
 
     /// <summary>Lists the members as one of them has them.</summary>
     /// <param name="member">The member to ask, by its name.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of a connection to the member.</exception>
     public async Task<IReadOnlyList<EtcdMemberEntry>> ListMembersAsync(string member, CancellationToken cancellation)
     {
@@ -182,7 +179,6 @@ public sealed class EtcdCluster
     /// <param name="member">
     /// The member's name, or its endpoint's URL; null for the best one. The health of a named member is not checked.
     /// </param>
-    /// <param name="cancellation">Ends the probe.</param>
     /// <exception cref="DrException">
     /// <c>EtcdHasNoHealthyMember</c>; or the failure, where all members refuse access for the same reason; those of
     /// <see cref="LookAsync"/>.

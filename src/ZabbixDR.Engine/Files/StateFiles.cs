@@ -11,7 +11,6 @@ internal sealed class StateFiles : ILineFiles
 
     /// <summary>Selects the files.</summary>
     /// <param name="folder">Their folder within the state folder.</param>
-    /// <param name="extension">Their extension.</param>
     public StateFiles(string folder, string extension)
     {
         _folder = folder;

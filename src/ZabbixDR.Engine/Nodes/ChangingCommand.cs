@@ -7,8 +7,6 @@ namespace ZabbixDR.Engine.Nodes;
 public sealed record ChangingCommand : NodeCommand
 {
     /// <summary>Creates the command.</summary>
-    /// <param name="program">The program.</param>
-    /// <param name="arguments">Its arguments.</param>
     public ChangingCommand(string program, params string[] arguments)
         : base(program, arguments)
     {

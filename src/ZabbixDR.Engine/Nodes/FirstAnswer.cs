@@ -6,11 +6,9 @@ namespace ZabbixDR.Engine.Nodes;
 public static class FirstAnswer
 {
     /// <summary>Asks all nodes. After the first sufficient answer, the others have a grace period.</summary>
-    /// <param name="nodes">The nodes.</param>
     /// <param name="work">The question. It needs its own time limit, since all may be awaited.</param>
     /// <param name="isEnough">Whether an answer is sufficient.</param>
     /// <param name="grace">The grace period for the other nodes.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <returns>One outcome for each node, in the same order; <c>NodeLate</c> for a node that was too slow.</returns>
     public static async Task<IReadOnlyList<NodeOutcome<T>>> AskAsync<T>(
         IReadOnlyList<INode> nodes,

@@ -21,7 +21,6 @@ public interface IChangingNode : INode
     /// <param name="length">The number of bytes to write. If the stream has fewer, nothing is written.</param>
     /// <param name="attributes">Owner, group and mode.</param>
     /// <param name="timeLimit">The time limit. Choose it by the length and the speed of the network.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     Task WriteFileAsync(
         string path, Stream content, long length, FileAttributesOnNode attributes,
         TimeSpan timeLimit, CancellationToken cancellation);

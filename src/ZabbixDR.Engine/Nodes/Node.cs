@@ -186,11 +186,9 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
     /// restarted, and only the next command notices. An observing command then runs once more on a new connection,
     /// unless the caller already has a part of its output. A changing command does not: its effect is unknown by then.
     /// </summary>
-    /// <param name="command">The command.</param>
     /// <param name="use">What the channel is used for.</param>
     /// <param name="drain">Reads the output.</param>
     /// <param name="startAgain">Discards the output so far. Returns false if that is not possible.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     private async Task<CommandResult> ExecuteAsync(
         NodeCommand command, ChannelUse use, Func<INodeProcess, CancellationToken, Task> drain,
         Func<bool> startAgain, CancellationToken cancellation)

@@ -1,7 +1,6 @@
 namespace ZabbixDR.Engine.Nodes;
 
 /// <summary>The answer or failure of one of several nodes.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="Value">The answer; default if the node failed.</param>
 /// <param name="Failure">The failure; null if the node answered.</param>
 public sealed record NodeOutcome<T>(INode Node, T? Value, DrException? Failure);

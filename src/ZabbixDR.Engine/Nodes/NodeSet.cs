@@ -12,7 +12,6 @@ public sealed class NodeSet : IAsyncDisposable
     private readonly Lazy<IChangingNode> _here;
 
     /// <summary>Creates the nodes without connecting to them.</summary>
-    /// <param name="topology">The topology.</param>
     /// <param name="session">The session's additions to the topology's access settings.</param>
     public NodeSet(DrTopology topology, SessionAccess session)
         : this(topology, Maker(topology, session))
@@ -61,9 +60,7 @@ public sealed class NodeSet : IAsyncDisposable
         $"Use one of these names: {string.Join(", ", _nodes.Keys)}.");
 
     /// <summary>Returns a node that can be changed, after a check that it is the machine in the topology.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="permit">The consent to the change.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of <see cref="NodeIdentity.ProveAsync"/>.</exception>
     public async Task<IChangingNode> ChangingAsync(INode node, ChangePermit permit, CancellationToken cancellation) =>
         new PermittedNode(await UntrackedAsync(node, permit, cancellation).ConfigureAwait(false), permit);

@@ -6,8 +6,6 @@ namespace ZabbixDR.Engine.Nodes;
 public sealed record ObservingCommand : NodeCommand
 {
     /// <summary>Creates the command.</summary>
-    /// <param name="program">The program.</param>
-    /// <param name="arguments">Its arguments.</param>
     public ObservingCommand(string program, params string[] arguments)
         : base(program, arguments)
     {

@@ -6,7 +6,6 @@ namespace ZabbixDR.Engine.Nodes;
 /// A dead jump host says nothing about the node behind it. Taken for off, a primary that still serves would be failed
 /// over. So the node may be off only if other nodes have tried its ports in vain.
 /// </summary>
-/// <param name="topology">The topology.</param>
 /// <param name="all">All nodes of the session.</param>
 internal sealed class PeerEvidence(DrTopology topology, IEnumerable<Node> all)
 {

@@ -16,7 +16,6 @@ internal static class SilentHost
 
     /// <summary>Watches an attempt to connect. It opens a connection of its own only if that one is late.</summary>
     /// <param name="host">The host. The time that its name takes to resolve does not count.</param>
-    /// <param name="port">The port.</param>
     /// <param name="answered">Ends with the host's first answer, or with the attempt.</param>
     /// <param name="accepted">Is called if the host accepts the connection of this method.</param>
     /// <returns>Whether the host is silent.</returns>

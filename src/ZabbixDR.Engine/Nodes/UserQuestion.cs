@@ -2,7 +2,6 @@ namespace ZabbixDR.Engine.Nodes;
 
 /// <summary>A question before a recovery, or in the middle of its run.</summary>
 /// <param name="Text">The headline.</param>
-/// <param name="Question">The question.</param>
 /// <param name="Choice">The name of a third choice besides yes and no. It asks for a text. Null for none.</param>
 /// <param name="Prompt">What the user types for it.</param>
 public sealed record UserQuestion(string Text, string Question, string? Choice = null, string Prompt = "")

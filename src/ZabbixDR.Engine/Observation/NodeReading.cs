@@ -4,7 +4,6 @@ using ZabbixDR.Engine.Runs.Locks;
 namespace ZabbixDR.Engine.Observation;
 
 /// <summary>What a node answered over SSH.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="State">Whether the login works.</param>
 /// <param name="Reason">Why it does not.</param>
 internal sealed record NodeReading(DrTopologyNode Node, NodeState State, string? Reason)

@@ -53,7 +53,6 @@ internal static class PrimaryRules
     /// The primary, or null if there is none, for a plan that stops or replaces servers. Patroni may be down, but each
     /// server's PostgreSQL must have answered or be stopped.
     /// </summary>
-    /// <param name="state">The state.</param>
     /// <param name="fenced">The nodes that are proven to be off.</param>
     /// <exception cref="DrException"><c>SeveralServersWrite</c>; the failure of a server that may write.</exception>
     public static ServerReading? RequireAtMostOnePrimary(this DeploymentState state, params IEnumerable<string> fenced)

@@ -16,9 +16,7 @@ public static class ReadDeployment
     public static TimeSpan DefaultTimeLimit { get; } = new AnswerLimits(null).Usual;
 
     /// <summary>Reads the state. A part that does not answer is unknown in the result, and never an error.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="timeLimit">The longest wait for all answers together, unless a host is on but slower.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public static Task<DeploymentState> RunAsync(
         DeploymentSession deployment, TimeSpan timeLimit, CancellationToken cancellation) =>
         PartsAsync(deployment, StateParts.All, timeLimit, cancellation);

@@ -8,7 +8,6 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Observation;
 
 /// <summary>All answers of one look at the deployment, before any rule has judged them.</summary>
-/// <param name="Topology">The topology.</param>
 /// <param name="At">The time of the answers, by the clock of this machine.</param>
 internal sealed record Readings(DrTopology Topology, DateTimeOffset At)
 {

@@ -15,7 +15,6 @@ internal static class ReplicaBackup
     /// after a point-in-time recovery, gives a server that never starts. Patroni tries it again and again, and never
     /// its next method.
     /// </summary>
-    /// <param name="set">The set.</param>
     /// <param name="primary">The primary's timeline with its history.</param>
     public static string? WhyUnfit(PgBackRestBackup set, TimelinePath primary) => set switch
     {

@@ -14,8 +14,6 @@ internal static class RepositoryRules
         repository.Site ?? HolderOf(topology, repository)?.Site;
 
     /// <summary>Whether a repository still answers after a loss; null if that is not known.</summary>
-    /// <param name="topology">The topology.</param>
-    /// <param name="repository">The repository.</param>
     /// <param name="isLeft">Whether a node is left.</param>
     /// <param name="lostSite">The site that is lost or cut off; null if only a node is lost.</param>
     public static bool? Outlives(

@@ -7,7 +7,6 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Observation;
 
 /// <summary>The answers of Patroni and PostgreSQL on one node. Its database also has Zabbix's own state.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="Patroni">The answers of its Patroni.</param>
 /// <param name="Facts">The answers of its PostgreSQL, if <see cref="StateParts.ServerDetails"/> were read.</param>
 internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, Fact<ServerFacts> Facts)

@@ -6,7 +6,6 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Observation;
 
 /// <summary>The unit of one role on a node.</summary>
-/// <param name="Role">The role.</param>
 /// <param name="Unit">The unit's name.</param>
 /// <param name="ActiveState">systemd's ActiveState.</param>
 /// <param name="Age">The time since it was last started.</param>

@@ -1,7 +1,6 @@
 namespace ZabbixDR.Engine.Observation;
 
 /// <summary>One reason why a server is not proven to have every commit.</summary>
-/// <param name="Kind">Its kind.</param>
 /// <param name="Text">The reason, as a clause.</param>
 internal sealed record WalFinding(WalFindingKind Kind, string Text)
 {

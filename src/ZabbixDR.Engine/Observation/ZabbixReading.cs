@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Observation;
 
 /// <summary>The configuration of the Zabbix server on one node.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="Settings">Its settings. The file has a password, so a user who only observes cannot read it.</param>
 internal sealed record ZabbixReading(DrTopologyNode Node, Fact<ZabbixServerSettings> Settings)
 {

@@ -1,7 +1,6 @@
 namespace ZabbixDR.Engine.Patroni;
 
 /// <summary>A member as it has registered itself in the DCS. Its key expires when its Patroni ends.</summary>
-/// <param name="Name">Its name.</param>
 /// <param name="Host">The host in its connect_address; null if that is not known.</param>
 /// <param name="NoFailover">Whether its tags forbid its promotion.</param>
 internal sealed record DcsMember(string Name, string? Host, bool NoFailover = false)

@@ -67,7 +67,6 @@ public sealed class PatroniChanges
     /// Has the replica's data deleted and copied again by the methods of its patroni.yml. Patroni answers at once.
     /// </summary>
     /// <param name="force">Whether Patroni cancels what it is already doing with the member.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public Task ReinitializeAsync(bool force, CancellationToken cancellation)
     {
         const string Tried = "Reinitializing the replica through Patroni";

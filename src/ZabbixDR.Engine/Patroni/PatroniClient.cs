@@ -24,7 +24,6 @@ public sealed class PatroniClient : IDisposable
 
     /// <summary>Prepares the interfaces of the nodes with role postgres. Opens no connection yet.</summary>
     /// <param name="settings">The topology's settings for Patroni.</param>
-    /// <param name="nodes">The nodes.</param>
     /// <param name="secrets">Reads the password of the REST interface.</param>
     public PatroniClient(PatroniSettings settings, IReadOnlyList<INode> nodes, SecretReader secrets)
         : this(settings, nodes, node => new PatroniRest(node, settings, secrets))

@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Patroni.Documents;
 namespace ZabbixDR.Engine.Patroni;
 
 /// <summary>The answers of one node's Patroni.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="Status">Its own status; null where it gave none.</param>
 /// <param name="Cluster">The cluster as it read it from the DCS; null where it could not.</param>
 /// <param name="Config">The dynamic configuration; null where it gave none.</param>

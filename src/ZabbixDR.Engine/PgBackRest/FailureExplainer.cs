@@ -9,7 +9,6 @@ namespace ZabbixDR.Engine.PgBackRest;
 /// is missing or the whole repository.
 /// </summary>
 /// <param name="commands">The pgBackRest commands of that node.</param>
-/// <param name="node">The node.</param>
 internal sealed class FailureExplainer(PgBackRestCommands commands, INode node)
 {
     /// <summary>pgBackRest's exit code if another process holds the lock (build/error.yaml, lock-acquire).</summary>

@@ -50,7 +50,6 @@ public sealed class PgBackRestClient
     /// <summary>The default time limit of a query.</summary>
     public static TimeSpan DefaultTimeLimit => PgBackRestCommands.DefaultQueryLimit;
 
-    /// <summary>The stanza.</summary>
     public string Stanza => _stanza;
 
     /// <summary>The same client with another default time limit for queries.</summary>
@@ -103,7 +102,6 @@ public sealed class PgBackRestClient
     /// <summary>Reads the content of the repositories, as the node's pgBackRest reports it.</summary>
     /// <param name="node">The node on which pgBackRest runs.</param>
     /// <param name="repository">A repository's number; null for all.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>InfoUnreadable</c>, <c>RepositoriesDisagree</c>, those of <see cref="PgBackRestErrors.From"/> and of
     /// <see cref="INode"/>. If one repository cannot be read or lacks the stanza, the result contains that failure
@@ -279,7 +277,6 @@ public sealed class PgBackRestClient
     /// <param name="repository">The repository's number.</param>
     /// <param name="content">The result of <see cref="ReadAsync"/>.</param>
     /// <param name="timeLimit">The time limit of one listing.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <param name="scope">The WAL to list; null for all.</param>
     /// <exception cref="DrException">Those of <see cref="RepositoryReader.ReadAsync"/>.</exception>
     internal async Task<RepositoryContent> ListAsync(

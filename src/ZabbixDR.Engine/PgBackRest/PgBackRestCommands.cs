@@ -7,7 +7,6 @@ namespace ZabbixDR.Engine.PgBackRest;
 /// The command lines of pgBackRest. They set every option that we rely on, because a configuration file may set it
 /// differently.
 /// </summary>
-/// <param name="Stanza">The stanza.</param>
 /// <param name="User">The user that pgBackRest runs as.</param>
 /// <param name="ConfigFile">Its configuration file; null for pgBackRest's default.</param>
 internal sealed record PgBackRestCommands(string Stanza, string User, string? ConfigFile)
@@ -153,7 +152,6 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     /// <summary>
     /// Reads the content of the repositories with another configuration file, within the limit of <see cref="Info"/>.
     /// </summary>
-    /// <param name="configFile">The file.</param>
     /// <param name="withIncluded">
     /// True to read the included files too, as pgBackRest does by default. Their folder must exist.
     /// </param>

@@ -47,8 +47,6 @@ internal static class PgBackRestErrors
     /// The error for an exit code. <see cref="FailureExplainer"/> handles the errors that need a query on the node: a
     /// lock, a missing stanza, a short write.
     /// </summary>
-    /// <param name="node">The node.</param>
-    /// <param name="command">The command.</param>
     /// <param name="code">Its exit code.</param>
     /// <param name="text">Its error message with hints, without level and code.</param>
     public static DrException From(string node, NodeCommand command, int code, string text) =>

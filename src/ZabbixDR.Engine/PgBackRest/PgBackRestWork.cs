@@ -24,7 +24,6 @@ internal sealed class PgBackRestWork(PgBackRestCommands commands, IChangingNode 
     /// </summary>
     /// <param name="upgrade">True to upgrade an existing stanza.</param>
     /// <param name="timeLimit">The time limit of all attempts together.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>LockHeld</c>, those of <see cref="PgBackRestErrors.From"/> and of <see cref="INode"/>.
     /// </exception>
@@ -82,7 +81,6 @@ internal sealed class PgBackRestWork(PgBackRestCommands commands, IChangingNode 
     /// host or the primary.
     /// </summary>
     /// <param name="request">The requested backup.</param>
-    /// <param name="progress">Receives the progress.</param>
     /// <param name="messages">Receives pgBackRest's messages.</param>
     /// <param name="cancellation">Also ends the backup on the node, which releases its lock.</param>
     /// <exception cref="DrException">

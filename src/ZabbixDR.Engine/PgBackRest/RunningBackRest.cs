@@ -4,7 +4,6 @@ namespace ZabbixDR.Engine.PgBackRest;
 /// A running pgBackRest that holds the stanza's backup lock on its node. The lock is local to a host, so only the
 /// process list shows the runs on all hosts.
 /// </summary>
-/// <param name="Node">The node.</param>
 /// <param name="Process">The process id.</param>
 /// <param name="User">The user that it runs as.</param>
 /// <param name="Since">Its start time, by the node's clock.</param>
@@ -27,7 +26,6 @@ internal sealed partial record RunningBackRest(
                 + $"running since {Since.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z: {Command}");
 
     /// <summary>Finds them in the output of <see cref="PgBackRestCommands.ListProcesses"/>.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="stanza">The stanza. A process whose command line names no stanza is included.</param>
     /// <param name="lines">The output.</param>
     public static IReadOnlyList<RunningBackRest> Find(string node, string stanza, IEnumerable<string> lines) =>

@@ -4,7 +4,6 @@ using ZabbixDR.Engine.PgBackRest.Output;
 namespace ZabbixDR.Engine.PgBackRest;
 
 /// <summary>The result of pgBackRest's own connection to a server on another host, over TLS or SSH.</summary>
-/// <param name="Server">The server.</param>
 /// <param name="Failure">Why a backup cannot use it; null if it can.</param>
 /// <param name="IsPrimary">Whether it was found to be the primary.</param>
 internal sealed partial record ServerConnection(ServerEntry Server, string? Failure, bool IsPrimary = false)

@@ -4,7 +4,6 @@ using Npgsql;
 namespace ZabbixDR.Engine.Postgres;
 
 /// <summary>The version of glibc or ICU by which text was sorted into indexes, and the one on the host.</summary>
-/// <param name="Database">The database.</param>
 /// <param name="Collation">A collation in it, quoted for SQL; null for the database's default.</param>
 /// <param name="Recorded">The version in the catalog; null where the order depends on no library, as with C.</param>
 /// <param name="Actual">The version of the host's library.</param>

@@ -73,5 +73,4 @@ internal sealed record CommitSettings(
 /// <summary>A value of synchronous_commit in pg_db_role_setting.</summary>
 /// <param name="Role">The role; empty for all.</param>
 /// <param name="IsOfDatabase">Whether it applies to this database only.</param>
-/// <param name="Value">The value.</param>
 internal sealed record CommitOverride(string Role, bool IsOfDatabase, string Value);

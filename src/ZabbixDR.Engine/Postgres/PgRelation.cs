@@ -8,8 +8,6 @@ namespace ZabbixDR.Engine.Postgres;
 /// Its kind (pg_class.relkind): r a table, p a partitioned table, m a materialized view, t a TOAST table, i an index,
 /// S a sequence.
 /// </param>
-/// <param name="Schema">Its schema.</param>
-/// <param name="Name">Its name.</param>
 internal sealed record PgRelation(uint Oid, uint Tablespace, uint FileNode, char Kind, string Schema, string Name)
 {
     public uint SchemaOid { get; init; }

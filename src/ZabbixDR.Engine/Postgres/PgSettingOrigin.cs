@@ -1,8 +1,6 @@
 namespace ZabbixDR.Engine.Postgres;
 
 /// <summary>A setting of a server with its origin.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Value">Its value.</param>
 /// <param name="File">
 /// The file that sets it; null if it has another origin, or if the login may not see the file.
 /// </param>

@@ -88,9 +88,7 @@ public class PostgresClient(PostgresSettings settings)
     /// Opens a session in a database of the server on the node. It is read-only, in time zone UTC. Statements may take
     /// 30 s, waits for a lock 10 s.
     /// </summary>
-    /// <param name="node">The node.</param>
     /// <param name="database">The database; null for Zabbix's database in the topology.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public Task<PostgresSession> OpenAsync(INode node, string? database, CancellationToken cancellation) =>
         PostgresSession.OpenAsync(node, settings, database ?? settings.Database, cancellation, Login);
 
@@ -214,7 +212,6 @@ public class PostgresClient(PostgresSettings settings)
     /// <summary>Reads the primary's standbys and replication slots.</summary>
     /// <param name="primary">The primary's node.</param>
     /// <param name="timeline">The primary's timeline.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public Task<IReadOnlyList<PgStandby>> GetStandbysAsync(
         INode primary, int timeline, CancellationToken cancellation) =>
         ReadAllAsync(
@@ -309,9 +306,7 @@ public class PostgresClient(PostgresSettings settings)
     /// Reads the current values of settings of the server on the node. If archiving is off, the server shows the
     /// archive command as <c>(disabled)</c>. This reads its real value (pg_settings.reset_val).
     /// </summary>
-    /// <param name="node">The node.</param>
     /// <param name="names">The names of the settings. Unknown ones are left out.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public Task<IReadOnlyDictionary<string, string>> GetSettingsAsync(
         INode node, IReadOnlyList<string> names, CancellationToken cancellation) =>
         ReadOneAsync(

@@ -65,7 +65,6 @@ public sealed class PostgresSession : IAsyncDisposable
     /// <param name="table">The table with its schema.</param>
     /// <param name="columns">The columns, in the order in which <paramref name="read"/> reads them.</param>
     /// <param name="read">Reads one row.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of <see cref="PostgresErrors.From"/>.</exception>
     internal async Task<IReadOnlyList<T>> CopyAsync<T>(
         string table, string columns, Func<NpgsqlBinaryExporter, T> read, CancellationToken cancellation)
@@ -94,9 +93,7 @@ public sealed class PostgresSession : IAsyncDisposable
 
     /// <summary>Runs a query.</summary>
     /// <param name="tried">Its purpose, for errors.</param>
-    /// <param name="query">The query.</param>
     /// <param name="read">Reads one row.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <param name="values">The values of $1, $2 and so on.</param>
     /// <exception cref="DrException">Those of <see cref="PostgresErrors.From"/>.</exception>
     internal async Task<IReadOnlyList<T>> QueryAsync<T>(

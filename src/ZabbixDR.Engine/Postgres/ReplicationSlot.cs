@@ -1,7 +1,6 @@
 namespace ZabbixDR.Engine.Postgres;
 
 /// <summary>A replication slot of one server.</summary>
-/// <param name="Name">Its name.</param>
 /// <param name="IsActive">Whether a client reads from it now.</param>
 /// <param name="RetainedBytes">The WAL that the server keeps for it.</param>
 /// <param name="IsLimited">Whether max_slot_wal_keep_size bounds that.</param>

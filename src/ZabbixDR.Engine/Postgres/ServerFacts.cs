@@ -93,7 +93,6 @@ internal sealed record ServerFacts(PostgresStatus Status, PgArchiver Archiver)
     /// <param name="postgres">The client.</param>
     /// <param name="node">The server's node.</param>
     /// <param name="database">Zabbix's database.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of <see cref="PostgresClient"/>.</exception>
     public static Task<ServerFacts> ReadAsync(
         PostgresClient postgres, INode node, string database, CancellationToken cancellation)

@@ -69,9 +69,7 @@ internal sealed class ServerState
     /// socket may be elsewhere. A server that starts or ends has processes without a socket for a moment.
     /// </summary>
     /// <param name="postgres">The PostgreSQL client.</param>
-    /// <param name="node">The node.</param>
     /// <param name="dataDirectory">The server's data directory.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of <see cref="INode"/>: its processes cannot be listed.</exception>
     public static async Task<ServerState> ReadAsync(
         PostgresClient postgres, INode node, string dataDirectory, CancellationToken cancellation)

@@ -8,9 +8,7 @@ namespace ZabbixDR.Engine.Postgres;
 /// folder that only its owner can enter, so only that owner can connect, as any role. It runs as a transient unit, so
 /// that it survives the loss of our connection.
 /// </summary>
-/// <param name="Run">The run.</param>
 /// <param name="BinDirectory">The directory of the server's programs.</param>
-/// <param name="DataDirectory">The data directory.</param>
 /// <param name="Elsewhere">
 /// The data directory that is in use, whose limits also count and whose libraries are loaded; null for none.
 /// </param>
@@ -196,10 +194,8 @@ internal sealed record StandaloneServer(
     }
 
     /// <summary>Waits until the server or its log shows a state, or the server has ended or cannot go on.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="isReached">Whether a log shows that state.</param>
     /// <param name="onLog">Receives the log after each new line.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public async Task<(UnitReading Reading, RecoveryLog Log)> UntilAsync(
         INode node, Predicate<RecoveryLog> isReached, Action<RecoveryLog> onLog, CancellationToken cancellation)
     {

@@ -7,10 +7,7 @@ namespace ZabbixDR.Engine.Recovery;
 public static class PlanPrerequisites
 {
     /// <summary>Tries them. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="plan">The plan.</param>
     /// <param name="messages">Receives the failures that are not thrown, and the steps' cautions.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">The failure of the first one that the recovery cannot do without.</exception>
     public static async Task TryAsync(
         DeploymentSession deployment,

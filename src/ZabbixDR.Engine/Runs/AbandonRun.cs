@@ -59,7 +59,6 @@ public sealed class AbandonRun
     }
 
     /// <summary>Abandons the run.</summary>
-    /// <param name="permit">The user's confirmation.</param>
     /// <param name="reason">The operator's reason.</param>
     /// <param name="stopsWork">Whether to stop the run's transient units, such as a restore.</param>
     /// <param name="messages">Receives a warning for each copy of the journal that cannot be written.</param>

@@ -24,7 +24,6 @@ internal sealed class DeadServices(
 
     /// <summary>Starts them in the order in which they need each other.</summary>
     /// <param name="start">Writes the start of a step's unit to the journal, and does it.</param>
-    /// <param name="cancellation">Stops the run.</param>
     public async Task StartAsync(Func<NodeStep, string, CancellationToken, Task> start, CancellationToken cancellation)
     {
         var dead = new List<Service>();

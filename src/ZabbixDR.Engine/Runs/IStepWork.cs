@@ -12,7 +12,6 @@ internal interface IStepWork
 
     /// <summary>Runs the step.</summary>
     /// <param name="messages">Receives messages for the user while the step runs.</param>
-    /// <param name="cancellation">Cancels the step.</param>
     /// <exception cref="DrException">The step failed.</exception>
     Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation);
 

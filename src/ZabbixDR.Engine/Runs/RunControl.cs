@@ -23,9 +23,6 @@ public static class RunControl
     public static void WarmUp() => _ = Task.Run(() => JsonSerializer.Serialize<JournalLine?>(null, RunJson.Line));
 
     /// <summary>Runs a plan from its first step.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="plan">The plan.</param>
-    /// <param name="permit">The user's confirmation.</param>
     /// <param name="onStep">Receives each step when it begins and when it ends.</param>
     /// <param name="messages">Receives the messages of the steps.</param>
     /// <param name="cancellation">Stops the run. It can be resumed.</param>
@@ -63,9 +60,7 @@ public static class RunControl
         RunAsync(deployment, RunHistory.Begin(plan), null, permit, onStep, messages, cancellation);
 
     /// <summary>Continues a run where its journal ends. The journal may be on this machine or on a node.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="request">The run, and what the operator accepts.</param>
-    /// <param name="permit">The user's confirmation.</param>
     /// <param name="onStep">Receives each step when it begins and when it ends.</param>
     /// <param name="messages">Receives the messages of the steps.</param>
     /// <param name="cancellation">Stops the run. It can be resumed.</param>

@@ -17,7 +17,6 @@ internal sealed partial record CronTime
     /// <summary>The hour; null for every hour.</summary>
     public int? Hour { get; }
 
-    /// <summary>The minute.</summary>
     public int Minute { get; }
 
     /// <summary>Reads it.</summary>

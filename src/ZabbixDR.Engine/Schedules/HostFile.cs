@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 namespace ZabbixDR.Engine.Schedules;
 
 /// <summary>A file of the schedule on a host.</summary>
-/// <param name="Path">Its path.</param>
 /// <param name="Text">The content that it should have; null if it should not exist.</param>
 /// <param name="Job">The job that it belongs to; null for a program that all jobs of the host share.</param>
 internal sealed record HostFile(string Path, string? Text, DrScheduledJob? Job = null)

@@ -78,7 +78,6 @@ public sealed class HostSchedule
 
     /// <summary>The same schedule, to be installed for the user of this session.</summary>
     /// <param name="isChosen">Whether to install a job. The others stay as they are.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>ScheduleTimeInvalid</c>, and those of <see cref="INode"/>.</exception>
     public async Task<HostSchedule> ToInstallAsync(Func<DrScheduledJob, bool> isChosen, CancellationToken cancellation)
     {
@@ -109,8 +108,6 @@ public sealed class HostSchedule
     }
 
     /// <summary>Makes the changes, and reads the result.</summary>
-    /// <param name="permit">The user's consent.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>RunHoldsNode</c>, and those of <see cref="NodeFiles"/>.</exception>
     public async Task<IReadOnlyList<DrSchedule>> RunAsync(ChangePermit permit, CancellationToken cancellation)
     {

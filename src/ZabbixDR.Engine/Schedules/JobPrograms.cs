@@ -8,7 +8,6 @@ using ZabbixDR.Engine.PgBackRest.Wal;
 namespace ZabbixDR.Engine.Schedules;
 
 /// <summary>The programs of scheduled jobs. Their commands are those that the module runs itself.</summary>
-/// <param name="deployment">The deployment.</param>
 internal sealed class JobPrograms(DeploymentSession deployment)
 {
     private const string Functions = ": @functions@";
@@ -29,7 +28,6 @@ internal sealed class JobPrograms(DeploymentSession deployment)
     public string PathOn(ScheduledHost host) => NodeInventory.JobProgram(deployment.Topology, host.IsManagement);
 
     /// <summary>The programs on a host.</summary>
-    /// <param name="host">The host.</param>
     /// <param name="run">How the jobs run the module.</param>
     public IEnumerable<HostFile> Of(ScheduledHost host, ModuleRun run) =>
         host.IsManagement ? OfModule(host, run) : [OfPgBackRest(host)];

@@ -8,8 +8,6 @@ namespace ZabbixDR.Engine.Schedules;
 /// Tries what the jobs of a host need, as they will find it: with their own PATH, and without the variables, the
 /// ssh-agent and the open vault of this session. It changes nothing.
 /// </summary>
-/// <param name="deployment">The deployment.</param>
-/// <param name="host">The host.</param>
 /// <param name="jobs">The jobs to be installed there.</param>
 internal sealed class JobTrial(DeploymentSession deployment, ScheduledHost host, IReadOnlyList<DrScheduledJob> jobs)
 {

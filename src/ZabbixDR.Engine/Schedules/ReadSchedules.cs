@@ -11,9 +11,6 @@ public static class ReadSchedules
     /// <summary>
     /// Reads the schedules of the hosts among some nodes. A host has several if it is both a node and this machine.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="nodes">The nodes.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>DeploymentNameUnfit</c>.</exception>
     public static IAsyncEnumerable<NodeOutcome<IReadOnlyList<HostSchedule>>> OfNodesAsync(
         DeploymentSession deployment, IEnumerable<INode> nodes, CancellationToken cancellation)

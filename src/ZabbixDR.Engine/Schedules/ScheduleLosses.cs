@@ -13,10 +13,8 @@ public static partial class ScheduleLosses
     ];
 
     /// <summary>A text for each loss, which begins with the names of its hosts.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="schedules">The schedules that are to be installed.</param>
     /// <param name="retiresCron">Whether the cron jobs that they replace are turned off.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of <see cref="NodeFiles"/>.</exception>
     public static async Task<IReadOnlyList<string>> FindAsync(
         DeploymentSession deployment, IEnumerable<HostSchedule> schedules, bool retiresCron,

@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Schedules;
 
-/// <summary>Timers of systemd.</summary>
 internal sealed class SystemdTimers(string deployment) : JobTimers(deployment)
 {
     private const string Systemctl = "systemctl";

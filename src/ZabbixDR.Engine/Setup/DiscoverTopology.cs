@@ -15,7 +15,6 @@ public static class DiscoverTopology
     /// <param name="request">Where to begin.</param>
     /// <param name="session">The login data of this session.</param>
     /// <param name="messages">Receives a warning for data that could not be read.</param>
-    /// <param name="cancellation">Ends the discovery.</param>
     /// <exception cref="DrException">
     /// <c>PatroniNotFound</c>, <c>PlatformUnknown</c>, <c>PatroniFileUnreadable</c>, <c>ZabbixDatabaseNotFound</c>,
     /// <c>ZabbixDatabaseUnclear</c>, <c>ServerManagedElsewhere</c>, <c>ServerIsStandby</c>, and those of

@@ -4,7 +4,6 @@ namespace ZabbixDR.Engine.Setup;
 public static class DraftKeys
 {
     /// <summary>The draft with those keys. Changes no file.</summary>
-    /// <param name="draft">The draft.</param>
     /// <param name="folder">The folder of the keys; null for secrets beside the topology file.</param>
     public static TopologyDraft AddTo(TopologyDraft draft, string? folder)
     {

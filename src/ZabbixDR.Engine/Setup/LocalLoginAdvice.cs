@@ -9,7 +9,6 @@ namespace ZabbixDR.Engine.Setup;
 /// the first matching rule decides. No command repeats the existing rules, which may contain a password.
 /// </summary>
 /// <param name="Place">What the command changes, as a sentence.</param>
-/// <param name="Command">The command.</param>
 /// <param name="IsForAll">Whether one run on any node serves the whole cluster.</param>
 internal sealed partial record LocalLoginAdvice(string Place, string Command, bool IsForAll = false)
 {

@@ -11,7 +11,6 @@ public static class WriteSudoRules
     private const string Folder = "/etc/sudoers.d/";
 
     /// <summary>Makes the rules.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="profile">What the user may do.</param>
     /// <param name="user">The login user; null for that of the topology.</param>
     /// <exception cref="DrException"><c>LoginUserUnnamed</c>, <c>LoginUserUnfit</c>.</exception>

@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Etcd.Snapshots;
 namespace ZabbixDR.Engine.Snapshots;
 
 /// <summary>Verifies snapshots on nodes by their checksums. Each directory is read once.</summary>
-/// <param name="deployment">The deployment.</param>
 public sealed class CheckSnapshotCopies(DeploymentSession deployment)
 {
     private readonly Dictionary<(string Node, string Directory), IReadOnlyList<EtcdSnapshotFile>> _verified = [];

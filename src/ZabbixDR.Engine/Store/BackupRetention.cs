@@ -12,7 +12,6 @@ internal abstract class BackupRetention<T>
     /// <param name="asked">The files to consider; null for all.</param>
     /// <param name="before">Removes only files older than this; null for any age.</param>
     /// <param name="keepLast">Removes only files older than this number of usable ones; null for no such rule.</param>
-    /// <param name="cancellation">Ends it.</param>
     public async Task<RetentionResult<T>> ChooseAsync(
         IReadOnlyCollection<T> kept,
         IReadOnlyCollection<T>? asked,

@@ -30,7 +30,6 @@ public abstract class BackupStore<T>(NodeSet nodes, IReadOnlyList<string> copies
 
     /// <summary>Lists the files of all places, newest first.</summary>
     /// <param name="verify">Whether to verify the files, if their kind allows that where they are stored.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public Task<(IReadOnlyList<T> Files, IReadOnlyList<DrException> Failures)> ListAsync(
         bool verify, CancellationToken cancellation) => ListAsync(verify ? int.MaxValue : 0, here: true, cancellation);
 
@@ -169,9 +168,7 @@ public abstract class BackupStore<T>(NodeSet nodes, IReadOnlyList<string> copies
     }
 
     /// <summary>Removes the files that are older than keepDays, in every place.</summary>
-    /// <param name="permit">The user's consent.</param>
     /// <param name="shortens">Whether the topology's keepDays applies even if the last expiry had a longer one.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public async Task<(IReadOnlyList<T> Removed, IReadOnlyList<DrException> Failures)> ExpireAsync(
         ChangePermit permit, bool shortens, CancellationToken cancellation)
     {

@@ -26,7 +26,6 @@ internal static class SafeName
     }
 
     /// <summary>Whether a text is a valid name.</summary>
-    /// <param name="text">The text.</param>
     /// <param name="others">Further characters to allow.</param>
     public static bool Is(string text, string others = "") =>
         text.Length > 0 && text[0] != '-' && text != "." && !text.StartsWith("..", StringComparison.Ordinal)

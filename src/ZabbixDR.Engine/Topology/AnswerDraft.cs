@@ -7,7 +7,6 @@ public static class AnswerDraft
     /// <param name="path">The absolute path of the future file.</param>
     /// <param name="name">The deployment's name.</param>
     /// <param name="access">The access settings.</param>
-    /// <param name="nodes">The nodes.</param>
     /// <param name="postgresVersion">PostgreSQL's major version.</param>
     /// <param name="repositoryPath">
     /// The directory of the pgBackRest repository on the nodes; null for the default.

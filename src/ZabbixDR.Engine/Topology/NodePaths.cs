@@ -1,7 +1,6 @@
 namespace ZabbixDR.Engine.Topology;
 
 /// <summary>Paths and units on a node: from the topology if it sets them, else from the node's platform.</summary>
-/// <param name="topology">The topology.</param>
 /// <param name="layout">The layout of the platform.</param>
 public sealed class NodePaths(DrTopology topology, PlatformLayout layout)
 {
@@ -11,7 +10,6 @@ public sealed class NodePaths(DrTopology topology, PlatformLayout layout)
     /// <summary>Patroni's configuration file.</summary>
     public string PatroniConfigFile => topology.Patroni?.ConfigFile ?? layout.PatroniConfigFile;
 
-    /// <summary>Patroni's unit.</summary>
     public string PatroniUnit => topology.Patroni?.Unit ?? layout.PatroniUnit;
 
     /// <summary>The unit that starts and stops PostgreSQL: Patroni's, or that of a single server.</summary>
@@ -34,13 +32,10 @@ public sealed class NodePaths(DrTopology topology, PlatformLayout layout)
     public IReadOnlyList<string> PgBackRestConfigFiles =>
         topology.PgBackRest?.ConfigFile is { } file ? [file] : layout.PgBackRestConfigFiles;
 
-    /// <summary>etcd's unit.</summary>
     public string EtcdUnit => topology.Etcd?.Unit ?? layout.EtcdUnit;
 
-    /// <summary>etcd's data directory.</summary>
     public string EtcdDataDirectory => topology.Etcd?.DataDirectory ?? layout.EtcdDataDirectory;
 
-    /// <summary>The Zabbix server's unit.</summary>
     public string ZabbixServerUnit => topology.Zabbix?.ServerUnit ?? layout.ZabbixServerUnit;
 
     /// <summary>The Zabbix server's configuration file.</summary>

@@ -45,7 +45,6 @@ public sealed record PlatformLayout
     /// <summary>etcd's configuration file, as in the unit of its package.</summary>
     public required string EtcdConfigFile { get; init; }
 
-    /// <summary>etcd's data directory.</summary>
     public required string EtcdDataDirectory { get; init; }
 
     /// <summary>
@@ -56,13 +55,10 @@ public sealed record PlatformLayout
     public IReadOnlyList<string> PgBackRestConfigFiles { get; } =
         ["/etc/pgbackrest/pgbackrest.conf", "/etc/pgbackrest.conf"];
 
-    /// <summary>Patroni's unit.</summary>
     public string PatroniUnit { get; } = "patroni.service";
 
-    /// <summary>etcd's unit.</summary>
     public string EtcdUnit { get; } = "etcd.service";
 
-    /// <summary>The Zabbix server's unit.</summary>
     public string ZabbixServerUnit { get; } = "zabbix-server.service";
 
     /// <summary>The Zabbix server's configuration file.</summary>

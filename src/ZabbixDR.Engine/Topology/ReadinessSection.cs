@@ -10,7 +10,6 @@ internal static class ReadinessSection
     private static readonly TimeSpan s_longestTimeout = TimeSpan.FromDays(49);
 
     /// <summary>Reads the section; null if the file has none.</summary>
-    /// <param name="section">The section.</param>
     /// <param name="nodes">The nodes of the file.</param>
     /// <param name="absolute">Makes the path of a file on this machine absolute.</param>
     public static ReadinessSettings? Read(

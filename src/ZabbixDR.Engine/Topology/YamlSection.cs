@@ -89,7 +89,6 @@ internal sealed partial class YamlSection
     public string? RequiredText(string key) => Required(key) ? Text(key) : null;
 
     /// <summary>Reads a name that becomes part of a path or an argument on a node.</summary>
-    /// <param name="key">The key.</param>
     /// <param name="others">Further characters to allow.</param>
     public string? Name(string key, string others = "")
     {

@@ -21,7 +21,6 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
     /// <param name="transactions">The numbers of the transactions.</param>
     /// <param name="first">The time of the first of them, roughly.</param>
     /// <param name="last">The time of the last of them, roughly.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public Task<AuditEntries> OfTransactionsAsync(
         IEnumerable<uint> transactions, DateTimeOffset first, DateTimeOffset last, CancellationToken cancellation)
     {
@@ -49,7 +48,6 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
 
     /// <summary>Reads the deletions of hosts and templates, oldest first.</summary>
     /// <param name="prefixes">Their technical names begin with one of these, in any case.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public async Task<IReadOnlyList<ZabbixAuditEntry>> OfDeletionsAsync(
         IEnumerable<string> prefixes, CancellationToken cancellation)
     {
@@ -69,7 +67,6 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
 
     /// <summary>Reads the entries of transactions, with the fields that each update changed.</summary>
     /// <param name="transactions">Their numbers, each with its rough time if that is known.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public async Task<ILookup<uint?, DetailedAuditEntry>> WithDetailsAsync(
         IReadOnlyList<(uint Xid, DateTimeOffset? Time)> transactions, CancellationToken cancellation)
     {

@@ -65,7 +65,6 @@ internal sealed record DatabaseSoftware(IReadOnlyList<PgExtension> Extensions, s
 }
 
 /// <summary>An extension of a database.</summary>
-/// <param name="Name">Its name.</param>
 /// <param name="Version">The version that the database has.</param>
 /// <param name="Packaged">The version of the package on this server; null if there is none.</param>
 internal sealed record PgExtension(string Name, string Version, string? Packaged);

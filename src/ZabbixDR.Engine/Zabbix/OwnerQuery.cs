@@ -35,7 +35,6 @@ internal sealed class OwnerQuery(INode primary, PostgresSettings server, ZabbixS
     /// </summary>
     /// <param name="statements">A query for the statements.</param>
     /// <param name="isFirstEnough">Whether to stop at the first value.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public async Task<IReadOnlyList<string>> EachAsync(
         string statements, bool isFirstEnough, CancellationToken cancellation)
     {
@@ -48,7 +47,6 @@ internal sealed class OwnerQuery(INode primary, PostgresSettings server, ZabbixS
     /// <summary>Runs a query, and returns its lines.</summary>
     /// <param name="title">Its purpose, for messages.</param>
     /// <param name="preparation">A script that sets psql's variables <c>query</c> and <c>owner</c>.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public async Task<IReadOnlyList<string>> RunAsync(string title, string preparation, CancellationToken cancellation)
     {
         var lines = new List<string>();

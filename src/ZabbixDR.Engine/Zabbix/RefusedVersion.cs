@@ -2,7 +2,6 @@ namespace ZabbixDR.Engine.Zabbix;
 
 /// <summary>A version of PostgreSQL or TimescaleDB on which a Zabbix server does not start.</summary>
 /// <param name="Software">PostgreSQL or TimescaleDB.</param>
-/// <param name="Version">Its version.</param>
 /// <param name="Limit">The newest or the oldest supported version.</param>
 /// <param name="IsTooNew">Whether it is above the limit.</param>
 /// <param name="CanBeAllowed">Whether AllowUnsupportedDBVersions=1 lets the server start.</param>

@@ -75,7 +75,6 @@ internal sealed record ZabbixContent(string Version, string Hosts, string Items,
 
     /// <summary>The error for a database without Zabbix's tables.</summary>
     /// <param name="node">The node of the server.</param>
-    /// <param name="database">The database.</param>
     /// <error>The database has none of Zabbix's tables, or their owner may not log in.</error>
     public static DrException ZabbixTablesMissing(INode node, string database) => DrException.Refusal(
         DrErrorKind.InvalidData,

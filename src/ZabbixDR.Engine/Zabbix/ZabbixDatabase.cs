@@ -24,7 +24,6 @@ public static class ZabbixDatabase
     /// </summary>
     /// <param name="session">An open session in Zabbix's database.</param>
     /// <param name="node">The node of the database server.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>ZabbixSchemaMissing</c>, <c>ZabbixUnreadable</c>.</exception>
     public static async Task<IReadOnlyList<ZabbixHaNode>> ReadHaNodesAsync(
         PostgresSession session, string node, CancellationToken cancellation)
@@ -55,7 +54,6 @@ public static class ZabbixDatabase
 
     /// <summary>Reads the proxies. There are none where their tables are missing or not granted.</summary>
     /// <param name="session">An open session in Zabbix's database.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of <see cref="PostgresClient"/>: the proxies are unknown.</exception>
     public static async Task<IReadOnlyList<ZabbixProxy>> ReadProxiesAsync(
         PostgresSession session, CancellationToken cancellation)

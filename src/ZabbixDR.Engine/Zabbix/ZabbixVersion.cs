@@ -51,7 +51,6 @@ internal static class ZabbixVersion
     /// <param name="postgres">The client.</param>
     /// <param name="node">A server with the database.</param>
     /// <param name="instead">What the user can do instead, as a sentence.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>ZabbixVersionUnknown</c>.</exception>
     public static async Task RequireKnownAsync(
         PostgresClient postgres, INode node, string instead, CancellationToken cancellation)

@@ -65,7 +65,6 @@ public abstract partial class AsyncCmdlet
     /// <summary>
     /// Asks the question of a recovery. The permit is null after a no, and with <c>-WhatIf</c>, which shows all of it.
     /// </summary>
-    /// <param name="question">The question.</param>
     protected ChangePermit? AskToChange(UserQuestion question)
     {
         ArgumentNullException.ThrowIfNull(question);
@@ -78,7 +77,6 @@ public abstract partial class AsyncCmdlet
     }
 
     /// <summary>Asks a question that <c>-Confirm:$false</c> does not answer, but <c>-Force</c> does.</summary>
-    /// <param name="question">The question.</param>
     /// <param name="title">The title of the question.</param>
     /// <exception cref="DrException">Nobody can answer. An empty input would count as a yes.</exception>
     protected bool AskOnceMore(string question, string title) =>
@@ -87,7 +85,6 @@ public abstract partial class AsyncCmdlet
             : throw NobodyToAnswer($"{NoScreen}: {question}", null, "-Force");
 
     /// <summary>Asks one of PowerShell's questions.</summary>
-    /// <param name="question">The question.</param>
     /// <exception cref="DrException">Nobody can answer.</exception>
     protected bool Ask(Func<bool> question) => AskHost(question);
 

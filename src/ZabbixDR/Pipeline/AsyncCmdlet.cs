@@ -118,11 +118,9 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
     public new void WriteVerbose(string text) => base.WriteVerbose(Terminal.Fit(Host, text, "VERBOSE: "));
 
     /// <summary>Writes an error. On a screen, its lines break between words.</summary>
-    /// <param name="errorRecord">The error.</param>
     public new void WriteError(ErrorRecord errorRecord) => base.WriteError(ErrorRecords.Fit(errorRecord, this));
 
     /// <summary>Ends the command with an error. On a screen, its lines break between words.</summary>
-    /// <param name="errorRecord">The error.</param>
     public new void ThrowTerminatingError(ErrorRecord errorRecord) =>
         base.ThrowTerminatingError(ErrorRecords.Fit(errorRecord, this));
 

@@ -13,7 +13,6 @@ internal sealed class PipelinePump : SynchronizationContext, IDisposable
     private readonly BlockingCollection<(SendOrPostCallback Callback, object? State)> _queue = [];
 
     /// <summary>Runs the body to its end and rethrows its exception.</summary>
-    /// <param name="body">The body.</param>
     /// <param name="look">Runs on the pipeline thread meanwhile, at least five times per second.</param>
     public static void Run(Func<Task> body, Action? look = null)
     {

@@ -10,7 +10,6 @@ internal static class QuestionPrompt
 {
     /// <summary>Asks, and returns the index of the answer among the given choices.</summary>
     /// <param name="host">The session's host.</param>
-    /// <param name="question">The question.</param>
     /// <param name="choices">The answers.</param>
     /// <param name="usual">The answer that Enter gives; -1 for none.</param>
     /// <exception cref="PipelineStoppedException">Ctrl+C.</exception>

@@ -23,11 +23,9 @@ public static class DiagnosisRun
     ];
 
     /// <summary>Checks the subjects, one after the other.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="subjects">The subjects to return. Earlier subjects are checked too: they may be the cause.</param>
     /// <param name="timeLimit">The longest time for one subject.</param>
     /// <param name="progress">Receives the current subject.</param>
-    /// <param name="cancellation">Ends the diagnosis.</param>
     public static async IAsyncEnumerable<DrCheck> RunAsync(
         DeploymentSession deployment,
         IReadOnlyCollection<DrSubject> subjects,

@@ -1,8 +1,6 @@
 namespace ZabbixDR.Engine.Checks.Diagnosis;
 
 /// <summary>The diagnosis of one subject on one node. It keeps the evidence for its findings.</summary>
-/// <param name="check">The check.</param>
-/// <param name="node">The node.</param>
 internal sealed class Look(ICheck check, INode node)
 {
     private const int ShownLines = 3;
@@ -14,7 +12,6 @@ internal sealed class Look(ICheck check, INode node)
 
     private readonly List<string> _evidence = [];
 
-    /// <summary>The node.</summary>
     public INode Node => node;
 
     /// <summary>Runs a command and keeps its output as evidence. Any exit code is accepted.</summary>

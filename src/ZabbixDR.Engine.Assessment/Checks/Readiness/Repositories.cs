@@ -14,7 +14,6 @@ internal static class Repositories
     /// A result about some sets, and an Error for each repository that could not be read. That there is no such set
     /// is known only if all were read.
     /// </summary>
-    /// <param name="state">The state.</param>
     /// <param name="result">The result; null if there is no such set.</param>
     /// <param name="expected">The expected value.</param>
     public static IEnumerable<DrCheck> WithUnread(DeploymentState state, DrCheck? result, string expected)

@@ -36,11 +36,8 @@ public static class ComparePgBackRestConfiguration
         + "removes, and asks.";
 
     /// <summary>Compares the configurations.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="nodes">The nodes.</param>
     /// <param name="throttleLimit">The number of nodes to ask in parallel.</param>
     /// <param name="timeLimit">The longest time for one query to pgBackRest.</param>
-    /// <param name="cancellation">Ends the comparison.</param>
     /// <exception cref="DrException"><c>SectionMissing</c>.</exception>
     public static async Task<IReadOnlyList<DrCheck>> RunAsync(
         DeploymentSession deployment,

@@ -9,9 +9,7 @@ public static class CompareTopology
     /// Compares each node, in the order of the file, and then the members of Patroni and etcd. A node that cannot be
     /// asked is an Error and hides no other result.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="throttleLimit">The number of nodes to ask in parallel.</param>
-    /// <param name="cancellation">Ends the comparison.</param>
     public static async IAsyncEnumerable<DrCheck> RunAsync(
         DeploymentSession deployment, int throttleLimit, [EnumeratorCancellation] CancellationToken cancellation)
     {

@@ -8,12 +8,10 @@ namespace ZabbixDR.Engine.Evidence.Report;
 public static class ExportReport
 {
     /// <summary>Reads the deployment, and writes the file.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="path">The absolute path of the file. Its directory is created if it does not exist.</param>
     /// <param name="replace">Whether to replace an existing file.</param>
     /// <param name="checks">The results of the readiness checks; null to run them.</param>
     /// <param name="checkedAt">When those checks ran; null if that is not known.</param>
-    /// <param name="cancellation">Cancels the reading.</param>
     /// <exception cref="DrException"><c>ReportPathTaken</c>, and those of the file system.</exception>
     public static async Task<FileInfo> RunAsync(
         DeploymentSession deployment,

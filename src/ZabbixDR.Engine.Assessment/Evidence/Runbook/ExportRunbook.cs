@@ -11,10 +11,8 @@ public static class ExportRunbook
     private const string HtmlFile = "runbook.html";
 
     /// <summary>Reads the settings of the hosts, and writes the files.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="directory">The absolute path of the directory. It is created if it does not exist.</param>
     /// <param name="replace">Whether to replace an older runbook.</param>
-    /// <param name="cancellation">Cancels the reading.</param>
     /// <returns>The files, and the hosts for which commands are missing.</returns>
     /// <exception cref="DrException"><c>RunbookExists</c>, and those of the file system.</exception>
     public static async Task<(IReadOnlyList<FileInfo> Files, IReadOnlyList<string> Gaps)> RunAsync(

@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Configuration.Archive;
 namespace ZabbixDR.Engine.Evidence.Runbook;
 
 /// <summary>A deployment, as far as the runbook needs it. Nothing of it changes with a failover or a backup.</summary>
-/// <param name="Topology">The topology.</param>
 /// <param name="Hosts">Its hosts, in its order.</param>
 internal sealed record RunbookFacts(DrTopology Topology, IReadOnlyList<RunbookHost> Hosts)
 {

@@ -12,7 +12,6 @@ internal static partial class RunbookHtml
         new MarkdownPipelineBuilder().UsePipeTables().DisableHtml().Build();
 
     /// <summary>Makes the file.</summary>
-    /// <param name="title">The title.</param>
     /// <param name="pages">The pages as Markdown, by name.</param>
     public static string Of(string title, IReadOnlyList<(string Name, string Text)> pages)
     {

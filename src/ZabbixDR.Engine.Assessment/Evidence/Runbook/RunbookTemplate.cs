@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 namespace ZabbixDR.Engine.Evidence.Runbook;
 
 /// <summary>Fills a deployment's values into a template. docs/development/architecture.md has the notation.</summary>
-/// <param name="values">The values.</param>
 /// <param name="gaps">Receives the names of hosts for which a value is not known.</param>
 internal sealed partial class RunbookTemplate(RunbookValues values, ISet<string> gaps)
 {

@@ -16,7 +16,6 @@ internal static partial class ArchiveCommand
 
     /// <summary>The command.</summary>
     /// <param name="pgBackRest">The program with its stanza, as words of the shell.</param>
-    /// <param name="stanza">The stanza.</param>
     /// <param name="repositories">The numbers of the repositories.</param>
     public static string For(string pgBackRest, string stanza, IReadOnlyList<int> repositories)
     {

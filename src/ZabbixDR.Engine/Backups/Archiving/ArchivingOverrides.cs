@@ -75,7 +75,6 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
     }
 
     /// <summary>Checks the restore_command that a node gets once the dynamic configuration is changed.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="patroni">Its configuration.</param>
     /// <param name="before">The dynamic configuration.</param>
     /// <param name="after">The same after the change.</param>

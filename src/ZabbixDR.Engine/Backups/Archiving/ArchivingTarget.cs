@@ -7,7 +7,6 @@ namespace ZabbixDR.Engine.Backups.Archiving;
 /// The settings for archiving the WAL of a stanza. A command that does the same in another form, with other options or
 /// another path to pgBackRest, is correct too and is left unchanged.
 /// </summary>
-/// <param name="Stanza">The stanza.</param>
 /// <param name="Timeout">
 /// The time after which a partly filled segment is archived; null accepts any current setting, and stands for
 /// <see cref="DefaultTimeout"/> where there is none.

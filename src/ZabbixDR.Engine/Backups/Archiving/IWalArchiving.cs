@@ -32,8 +32,6 @@ public interface IWalArchiving
     /// Changes the settings, does the restarts, and verifies that a segment arrives in every repository. After a
     /// failure, the next run continues from there.
     /// </summary>
-    /// <param name="permit">The user's consent.</param>
-    /// <param name="progress">Receives the progress.</param>
     /// <param name="cancellation">Ends it between two steps. Completed changes stay.</param>
     /// <exception cref="DrException"><c>ArchivingNotInEffect</c>; those of the restarts and of pgBackRest.</exception>
     Task<PgWalArchiving> RunAsync(

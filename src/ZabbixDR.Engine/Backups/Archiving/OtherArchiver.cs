@@ -11,7 +11,6 @@ internal static class OtherArchiver
     private const string Switch = "-OverwriteArchiveCommand";
 
     /// <summary>What to add to advice that names Enable-PgWalArchiving; empty if that needs no consent.</summary>
-    /// <param name="topology">The topology.</param>
     /// <param name="commands">The archive_command in effect on each server.</param>
     public static string Caveat(DrTopology topology, params IEnumerable<string?> commands) =>
         topology.PgBackRest is { } backups

@@ -35,11 +35,8 @@ internal sealed record Expiry(ExpireRequest Request, ExpireReport Report, Expiry
     ];
 
     /// <summary>Finds out what a request would remove. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="node">The node on which pgBackRest runs.</param>
-    /// <param name="request">The request.</param>
     /// <param name="content">The content of the repositories, just read.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>BackupKept</c>, <c>KeepMarkUnreadable</c>, <c>BackupInfoOutdated</c>, <c>RetentionOutdated</c>, the failures
     /// of the content, and those of the dry run.

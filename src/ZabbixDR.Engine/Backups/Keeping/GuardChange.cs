@@ -4,7 +4,6 @@ namespace ZabbixDR.Engine.Backups.Keeping;
 
 /// <summary>What it means for the retention of a node's repositories that it gets another pgbackrest.conf.</summary>
 /// <param name="repositories">The repositories that the node reaches.</param>
-/// <param name="stanza">The stanza.</param>
 /// <param name="before">The text of all files before the change.</param>
 /// <param name="after">The text of all files after it.</param>
 internal sealed class GuardChange(

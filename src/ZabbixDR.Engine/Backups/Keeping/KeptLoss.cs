@@ -16,8 +16,6 @@ internal enum KeptPart
 }
 
 /// <summary>A part of a kept set that is gone or cannot be decrypted, and whose loss nobody has accepted.</summary>
-/// <param name="Set">The set.</param>
-/// <param name="Part">The part.</param>
 /// <param name="What">What has happened, as the end of a sentence about the set.</param>
 /// <param name="Cure">How to get the part back.</param>
 internal sealed record KeptLoss(PgBackRestBackup Set, KeptPart Part, string What, string Cure)

@@ -156,7 +156,6 @@ internal sealed partial class KeptRecord
         Sets.Where(set => set.Repository == repository).ToList().ForEach(set => Put(set, SetTopic, "off"));
 
     /// <summary>Notes a set that exists. An outdated retention cannot make the record forget it.</summary>
-    /// <param name="set">The set.</param>
     /// <param name="archives">The times of the configuration archives.</param>
     /// <param name="isMarkIntended">Whether the user has just changed the mark. Only then can it get shorter.</param>
     public void Note(PgBackRestBackup set, IReadOnlyList<DateTimeOffset> archives, bool isMarkIntended = false)

@@ -3,8 +3,6 @@ using ZabbixDR.Engine.PgBackRest.Config;
 namespace ZabbixDR.Engine.Backups.Keeping;
 
 /// <summary>The sources from which pgBackRest on a node takes its retention.</summary>
-/// <param name="Node">The node.</param>
-/// <param name="Stanza">The stanza.</param>
 /// <param name="Text">Its configuration files.</param>
 /// <param name="Variables">The variables of /etc/environment, which override the files.</param>
 internal sealed record NodeRetention(

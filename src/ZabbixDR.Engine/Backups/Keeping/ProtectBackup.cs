@@ -37,11 +37,9 @@ public sealed class ProtectBackup
     private string Was => Set.IsKept ? $". It is now {KeptSets.Text(Set)}" : "";
 
     /// <summary>Finds the set, with the intention to remove its mark. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="label">The set's label.</param>
     /// <param name="repository">The repository's number; null for the one that has the set.</param>
     /// <param name="timeLimit">The longest time for one command of pgBackRest.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>BackupMissing</c>, <c>BackupAmbiguous</c>, <c>LockHeld</c>, <c>RunHoldsNode</c>, and the failure to read the
     /// repositories.
@@ -69,7 +67,6 @@ public sealed class ProtectBackup
     /// <summary>Checks that the set can be protected, and makes that the change. Changes nothing.</summary>
     /// <param name="mark">The mark. Without a reason, that of an earlier mark stays.</param>
     /// <param name="force">True to replace a mark that lasts longer.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <returns>Warnings.</returns>
     /// <exception cref="DrException">
     /// <c>ProtectedBackupDamaged</c>, <c>ProtectionLonger</c>, <c>KeepingNotConfigured</c>,

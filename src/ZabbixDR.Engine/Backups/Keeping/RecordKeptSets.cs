@@ -6,10 +6,8 @@ namespace ZabbixDR.Engine.Backups.Keeping;
 public static class RecordKeptSets
 {
     /// <summary>Records the sets as they are now. A later command makes up for a failure.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="marked">The set whose mark the user has just changed; null for none.</param>
     /// <param name="permit">The consent to the change.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <returns>The failures.</returns>
     public static async Task<IReadOnlyList<DrException>> RunAsync(
         DeploymentSession deployment, PgBackRestBackup? marked, ChangePermit permit, CancellationToken cancellation)

@@ -25,7 +25,6 @@ public sealed class RetentionChange
         DateTimeOffset now) =>
         (Repository, _files, (Sets, _failure), _now) = (repository, [.. files], read, now);
 
-    /// <summary>The repository.</summary>
     public RepositorySettings Repository { get; }
 
     /// <summary>The operation, as it is named in messages.</summary>

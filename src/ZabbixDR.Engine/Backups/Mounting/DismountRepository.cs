@@ -53,11 +53,7 @@ public sealed class DismountRepository
     public PgBackRestMount Unchanged() => _place.Describe();
 
     /// <summary>Reads the current state. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="node">The node.</param>
-    /// <param name="repository">The repository.</param>
     /// <param name="force">Whether to unmount it although it is in use, or its server does not answer.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>LockHeld</c>, when a pgBackRest works there; <c>RepositoryMountDiffers</c>; those of <see cref="NodeFiles"/>.
     /// </exception>
@@ -84,9 +80,7 @@ public sealed class DismountRepository
     }
 
     /// <summary>Unmounts the file system, and verifies it in the kernel's mount table.</summary>
-    /// <param name="permit">The user's consent.</param>
     /// <param name="timeLimit">The longest time for unmounting. Unwritten data is written first.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>DismountFailed</c>: nothing was changed. <c>RunHoldsNode</c>, and those of <see cref="NodeFiles"/>.
     /// </exception>

@@ -50,7 +50,6 @@ public sealed class MountRepository
     private string Owner => _deployment.PgBackRest.UserOn(_place.Node.Definition);
 
     /// <summary>The repositories that nodes mount themselves, each with one of these nodes.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="number">The number of one repository; null for all.</param>
     /// <exception cref="DrException"><c>SectionMissing</c>, <c>NothingToMount</c>.</exception>
     public static IReadOnlyList<(INode Node, RepositorySettings Repository)> Mountable(
@@ -70,10 +69,6 @@ public sealed class MountRepository
     public PgBackRestMount Unchanged() => _place.Describe();
 
     /// <summary>Reads the current state. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="node">The node.</param>
-    /// <param name="repository">The repository.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>PackageMissing</c>, <c>MountPointInUse</c>, <c>RepositoryStale</c>; those of <see cref="RepositoryGuard"/>,
     /// when another file system is mounted there; those of <see cref="NodeFiles"/>.
@@ -114,9 +109,7 @@ public sealed class MountRepository
     /// Mounts the file system. Verifies it in the kernel's mount table, and by a test file that pgBackRest's user
     /// writes.
     /// </summary>
-    /// <param name="permit">The user's consent.</param>
     /// <param name="timeLimit">The longest time for mounting.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>MountFailed</c>: fstab is unchanged. <c>OwnershipRefused</c>, <c>RepositoryNotWritable</c>,
     /// <c>RepositoryOwnerDiffers</c>: it is mounted. <c>RunHoldsNode</c>, those of <see cref="RepositoryGuard"/> and of

@@ -4,9 +4,6 @@ namespace ZabbixDR.Engine.Backups.Mounting;
 /// Whether pgBackRest's user can work in a repository on a file system. A file server knows users by their numbers, and
 /// these may differ between the nodes.
 /// </summary>
-/// <param name="deployment">The deployment.</param>
-/// <param name="node">The node.</param>
-/// <param name="repository">The repository.</param>
 internal sealed class RepositoryAccess(DeploymentSession deployment, INode node, RepositorySettings repository)
 {
     private static readonly string s_find = NodeScript.Read("find-obstacle.sh");
@@ -50,7 +47,6 @@ internal sealed class RepositoryAccess(DeploymentSession deployment, INode node,
 
     /// <summary>The error for a file of another owner, with a remedy that shuts no node out.</summary>
     /// <param name="owner">The number of its owner.</param>
-    /// <param name="file">The file.</param>
     /// <param name="numbers">The result of <see cref="ReadNumbersAsync"/>.</param>
     /// <error>Files of the repository belong to a uid other than that of the database user.</error>
     public DrException RepositoryOwnerDiffers(string owner, string file, Dictionary<string, string> numbers)

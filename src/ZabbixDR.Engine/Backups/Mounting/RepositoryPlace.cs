@@ -3,8 +3,6 @@ using ZabbixDR.Engine.PgBackRest.Repository;
 namespace ZabbixDR.Engine.Backups.Mounting;
 
 /// <summary>The current state of the mount point of one repository on one node.</summary>
-/// <param name="Node">The node.</param>
-/// <param name="Repository">The repository.</param>
 /// <param name="Entry">The line that fstab should have.</param>
 /// <param name="Table">The content of fstab; null where the node has none.</param>
 /// <param name="Mounted">The file system that is mounted there; null where none is.</param>
@@ -26,7 +24,6 @@ internal sealed record RepositoryPlace(
     /// The repositories that nodes mount themselves: those of type nfs, and directories whose device is in the
     /// topology.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="number">The number of one repository; null for all.</param>
     /// <exception cref="DrException"><c>SectionMissing</c>, <c>NothingToMount</c>.</exception>
     public static IReadOnlyList<RepositorySettings> Mountable(DeploymentSession deployment, int? number)

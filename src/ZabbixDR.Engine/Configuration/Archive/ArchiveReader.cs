@@ -37,9 +37,7 @@ internal sealed class ArchiveReader : IAsyncDisposable
     /// <summary>Reads the manifest of an archive, or infers one if a script has made it.</summary>
     /// <param name="archives">The archives of the deployment.</param>
     /// <param name="file">The archive. It is disposed with the reader, or before.</param>
-    /// <param name="path">Its path.</param>
     /// <param name="node">The node that has it; null for this machine.</param>
-    /// <param name="cancellation">Ends it.</param>
     /// <exception cref="DrException">As above, and <c>ConfigurationArchiveForeign</c>.</exception>
     public static async Task<ArchiveReader> OpenAsync(
         ConfigurationArchives archives, FileStream file, string path, string? node, CancellationToken cancellation)
@@ -70,7 +68,6 @@ internal sealed class ArchiveReader : IAsyncDisposable
     /// <summary>Reads the manifest of an opened archive.</summary>
     /// <param name="tar">The stream of <see cref="ConfigurationArchiveFile"/>. It is disposed with the reader.</param>
     /// <param name="path">The path of the archive, for errors.</param>
-    /// <param name="cancellation">Ends it.</param>
     /// <exception cref="DrException"><c>ConfigurationArchiveDamaged</c>.</exception>
     public static async Task<ArchiveReader> OpenAsync(Stream tar, string path, CancellationToken cancellation)
     {

@@ -32,10 +32,7 @@ internal static class ArchiveSeal
         key.Reveal().Length >= ShortestKey ? key : throw ConfigurationKeyWeak(key.Reveal().Length);
 
     /// <summary>Writes a sealed archive to the beginning of an empty file.</summary>
-    /// <param name="file">The file.</param>
-    /// <param name="key">The key.</param>
     /// <param name="write">Writes the archive.</param>
-    /// <param name="cancellation">Ends it.</param>
     public static async Task WriteAsync(
         FileStream file, Secret key, Func<Stream, Task> write, CancellationToken cancellation)
     {
@@ -71,9 +68,6 @@ internal static class ArchiveSeal
     }
 
     /// <summary>Proves a sealed archive, and decrypts it. Nothing is decrypted before the proof.</summary>
-    /// <param name="file">The file.</param>
-    /// <param name="key">The key.</param>
-    /// <param name="cancellation">Ends it.</param>
     /// <returns>The archive; null if it is damaged or changed, or if another key sealed it.</returns>
     public static async Task<Stream?> OpenAsync(FileStream file, Secret key, CancellationToken cancellation)
     {

@@ -16,10 +16,8 @@ internal static class ArchiveWriter
 
     /// <summary>Writes the archive with the manifest first, syncs it, and returns its SHA-256.</summary>
     /// <param name="file">The archive file, not committed yet.</param>
-    /// <param name="manifest">The manifest.</param>
     /// <param name="spools">The files of the nodes.</param>
     /// <param name="key">The key that seals the archive; null for none.</param>
-    /// <param name="cancellation">Ends it.</param>
     /// <exception cref="IOException">The disk is full or fails.</exception>
     public static async Task<string> WriteAsync(
         DurableFile file,

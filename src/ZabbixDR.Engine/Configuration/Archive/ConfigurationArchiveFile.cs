@@ -13,7 +13,6 @@ internal static class ConfigurationArchiveFile
     /// <param name="file">The archive. It is disposed with the tar stream.</param>
     /// <param name="name">Its name, for errors.</param>
     /// <param name="key">The key of the topology; null if it has none.</param>
-    /// <param name="cancellation">Ends it.</param>
     /// <exception cref="DrException">
     /// <c>ConfigurationKeyMissing</c>, <c>ConfigurationArchiveUnproven</c>, <c>ConfigurationArchiveChanged</c>.
     /// </exception>

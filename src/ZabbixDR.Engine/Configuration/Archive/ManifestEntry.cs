@@ -2,7 +2,6 @@ namespace ZabbixDR.Engine.Configuration.Archive;
 
 /// <summary>One file, directory or link in the manifest.</summary>
 /// <param name="Path">Its absolute path on the node.</param>
-/// <param name="Type">The type.</param>
 /// <param name="Size">Its size in bytes; 0 for an entry without its own content.</param>
 /// <param name="Mode">Its permission bits in octal, such as 0640 or 4755.</param>
 /// <param name="Owner">The name of its owner, or the number if the node has no name for it.</param>

@@ -6,10 +6,8 @@ internal enum ManifestEntryType
     /// <summary>A file with its content.</summary>
     File,
 
-    /// <summary>A directory.</summary>
     Directory,
 
-    /// <summary>A symbolic link.</summary>
     SymbolicLink,
 
     /// <summary>Another name of an earlier file in the archive.</summary>

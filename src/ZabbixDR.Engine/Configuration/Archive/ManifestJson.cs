@@ -40,7 +40,6 @@ internal sealed partial class ManifestJson : JsonSerializerContext
     }
 
     /// <param name="json">The manifest. The stream must know its length.</param>
-    /// <param name="cancellation">Ends the reading.</param>
     /// <exception cref="JsonException">It is not a manifest of this format, or exceeds a limit.</exception>
     public static async Task<ConfigurationManifest> ReadAsync(Stream json, CancellationToken cancellation)
     {

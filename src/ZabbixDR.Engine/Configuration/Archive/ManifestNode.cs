@@ -8,7 +8,6 @@ namespace ZabbixDR.Engine.Configuration.Archive;
 
 /// <summary>One node in the manifest.</summary>
 /// <param name="Name">The node's name. Its files are in the archive under <c>NAME/</c>.</param>
-/// <param name="Site">Its site.</param>
 /// <param name="Roles">Its roles. They determine the paths.</param>
 /// <param name="Read">False if the archive has no file of it.</param>
 /// <param name="Asked">The paths to back up. They may have wildcards.</param>

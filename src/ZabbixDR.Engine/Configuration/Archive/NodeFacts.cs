@@ -5,7 +5,6 @@ using ZabbixDR.Engine.Configuration.Packages;
 namespace ZabbixDR.Engine.Configuration.Archive;
 
 /// <summary>What a rebuild of a host needs to know beside its files.</summary>
-/// <param name="HostName">The host's name.</param>
 /// <param name="System">The operating system, such as <c>Rocky Linux 9.6 (Blue Onyx)</c>.</param>
 /// <param name="EnabledUnits">The units that start with the host.</param>
 /// <param name="Packages">The installed packages: name, version and architecture.</param>

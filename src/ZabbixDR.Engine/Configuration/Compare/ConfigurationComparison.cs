@@ -28,9 +28,7 @@ public sealed class ConfigurationComparison
     /// <summary>Compares an archive with the files on the nodes, or with another archive.</summary>
     /// <param name="archive">The path of the archive.</param>
     /// <param name="other">The path of the other archive, which counts as the newer one; null for the nodes.</param>
-    /// <param name="nodes">The nodes.</param>
     /// <param name="throttleLimit">The number of nodes that are read at once.</param>
-    /// <param name="cancellation">Ends it.</param>
     /// <exception cref="DrException">
     /// <c>ConfigurationOfOtherDeployment</c>, and those of <see cref="ArchiveReader"/>.
     /// </exception>
@@ -67,8 +65,6 @@ public sealed class ConfigurationComparison
     /// Removed ones would stay as they are.
     /// </summary>
     /// <param name="archive">The path of the archive.</param>
-    /// <param name="nodes">The nodes.</param>
-    /// <param name="cancellation">Ends it.</param>
     /// <exception cref="DrException">
     /// <c>ConfigurationOfOtherDeployment</c>, and those of <see cref="ArchiveReader"/>.
     /// </exception>
@@ -93,7 +89,6 @@ public sealed class ConfigurationComparison
     /// </summary>
     /// <param name="nodes">The nodes. One whose twin is also among them is compared only once.</param>
     /// <param name="throttleLimit">The number of pairs that are read at once.</param>
-    /// <param name="cancellation">Ends it.</param>
     public Task<ConfigurationComparisonOutcome> WithTwinsAsync(
         IReadOnlyList<INode> nodes, int throttleLimit, CancellationToken cancellation)
     {

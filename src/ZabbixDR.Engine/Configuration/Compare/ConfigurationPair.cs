@@ -18,7 +18,6 @@ internal sealed class ConfigurationPair(IConfigurationSource before, IConfigurat
 
     /// <summary>Lists the paths that differ, in ordinal order.</summary>
     /// <param name="found">The result without the path and its difference.</param>
-    /// <param name="cancellation">Ends it.</param>
     public async Task<IReadOnlyList<DrConfigurationDifference>> CompareAsync(
         DrConfigurationDifference found, CancellationToken cancellation)
     {

@@ -8,7 +8,6 @@ namespace ZabbixDR.Engine.Configuration.Others;
 internal static partial class SecretContent
 {
     /// <summary>Why a file must not be archived unasked; null if it may.</summary>
-    /// <param name="path">The file.</param>
     /// <param name="bytes">Its content.</param>
     /// <param name="keys">The module's keys.</param>
     /// <param name="hostKeys">The SHA-256 of each SSH host key.</param>

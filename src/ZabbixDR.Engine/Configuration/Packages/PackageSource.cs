@@ -1,7 +1,6 @@
 namespace ZabbixDR.Engine.Configuration.Packages;
 
 /// <summary>A file that defines package sources or module streams, or a public key.</summary>
-/// <param name="Path">Its path.</param>
 /// <param name="Content">The lines that are in effect, without credentials. For a key, the file in Base64.</param>
 /// <param name="IsKey">Whether it is a key.</param>
 /// <param name="HadLogin">Whether credentials were removed.</param>

@@ -145,8 +145,6 @@ public static class ConfigurationPaths
     /// The paths for a node, each one once, in ordinal order. A path is required if one of the node's roles requires
     /// it.
     /// </summary>
-    /// <param name="node">The node.</param>
-    /// <param name="topology">The topology.</param>
     /// <param name="includeHostKeys">Whether to add the SSH host keys.</param>
     public static IReadOnlyList<ConfigurationPath> For(
         DrTopologyNode node, DrTopology topology, bool includeHostKeys = false)

@@ -24,7 +24,6 @@ internal sealed record LostFile(string Node, string Path, string Archive)
     /// <param name="archives">The archives of the deployment.</param>
     /// <param name="directory">The directory of the older archives.</param>
     /// <param name="manifest">What the new archive will have.</param>
-    /// <param name="cancellation">Ends it.</param>
     public static async Task<IReadOnlyList<LostFile>> FindAsync(
         ConfigurationArchives archives,
         string directory,

@@ -75,7 +75,6 @@ internal sealed partial class NeededFiles(ConfigurationSource source, HostUsage 
     /// <summary>Applies the rules to what the search has reached since the last call, with one command.</summary>
     /// <param name="texts">The files and folders whose lines the search has read.</param>
     /// <param name="skipped">The paths that are never taken.</param>
-    /// <param name="cancellation">Ends it.</param>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public async Task<List<PathMention>> FindAsync(
         IEnumerable<string> texts, PathPatterns skipped, CancellationToken cancellation)

@@ -4,7 +4,6 @@ using ZabbixDR.Engine.Configuration.Layout;
 namespace ZabbixDR.Engine.Configuration.References;
 
 /// <summary>Finds paths on a node, and remembers each of their components.</summary>
-/// <param name="node">The node.</param>
 /// <param name="storage">The mount points that are entered only for a path that a service needs itself.</param>
 internal sealed class PathInspector(INode node, IEnumerable<string> storage)
 {

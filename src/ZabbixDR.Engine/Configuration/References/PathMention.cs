@@ -13,7 +13,6 @@ internal sealed partial record PathMention(string Path, PathUse Use, string File
 
     /// <summary>Finds the paths in a line.</summary>
     /// <param name="file">The path of its file.</param>
-    /// <param name="line">The line.</param>
     /// <param name="isScript">Whether the file has commands instead of settings.</param>
     public static IEnumerable<PathMention> In(string file, string line, bool isScript)
     {

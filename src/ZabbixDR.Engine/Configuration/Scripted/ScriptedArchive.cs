@@ -34,10 +34,7 @@ internal static class ScriptedArchive
 
     /// <summary>Reads the whole archive.</summary>
     /// <param name="file">The archive.</param>
-    /// <param name="path">Its path.</param>
     /// <param name="node">The node that has it; null for this machine.</param>
-    /// <param name="topology">The topology.</param>
-    /// <param name="cancellation">Ends it.</param>
     /// <returns>A manifest that describes it, and the tar stream of the entries.</returns>
     /// <exception cref="DrException"><c>ConfigurationArchiveForeign</c>.</exception>
     /// <exception cref="InvalidDataException">It is damaged.</exception>

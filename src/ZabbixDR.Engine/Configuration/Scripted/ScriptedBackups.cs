@@ -12,7 +12,6 @@ public static class ScriptedBackups
     /// <summary>Lists them, newest first: on this machine, and where the script leaves them on each node.</summary>
     /// <param name="archives">The archives of the deployment.</param>
     /// <param name="directory">The directory on this machine.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <returns>The archives, and the nodes that could not be asked.</returns>
     public static async Task<(IReadOnlyList<DrConfigurationBackup> Backups, IReadOnlyList<string> Silent)> ListAsync(
         ConfigurationArchives archives, string directory, CancellationToken cancellation)

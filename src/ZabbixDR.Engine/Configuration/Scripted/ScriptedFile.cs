@@ -6,7 +6,6 @@ namespace ZabbixDR.Engine.Configuration.Scripted;
 /// <param name="Part">The folders before the path: <c>20260314_030000/patroni</c>.</param>
 /// <param name="Path">Its absolute path on its host.</param>
 /// <param name="Entry">Its attributes.</param>
-/// <param name="Content">Its content.</param>
 internal sealed record ScriptedFile(string Part, string Path, TarEntry Entry, byte[] Content)
 {
     /// <summary>Reads the members that have a path on a host. A hard link becomes a file of its own.</summary>

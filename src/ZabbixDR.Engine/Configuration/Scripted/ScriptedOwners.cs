@@ -15,7 +15,6 @@ internal static partial class ScriptedOwners
     /// <summary>The nodes: one if it is known, else all that have the role of the files.</summary>
     /// <param name="part">The files of the part.</param>
     /// <param name="place">The node that has the archive, or else the name of its folder.</param>
-    /// <param name="topology">The topology.</param>
     public static IReadOnlyList<DrTopologyNode> Of(
         IGrouping<string, ScriptedFile> part, string? place, DrTopology topology)
     {

@@ -8,7 +8,6 @@ namespace ZabbixDR.Engine.Configuration.Services;
 /// The services that define a host beside those of its roles, such as a load balancer, a web server or a proxy. A
 /// service counts if it is enabled and its settings are not those of its package.
 /// </summary>
-/// <param name="Units">Their units.</param>
 /// <param name="DefaultFiles">The SHA-256 of the settings that are as their packages installed them.</param>
 /// <param name="Lost">In an archive: the services of older archives that the host no longer has.</param>
 internal sealed record HostServices(
@@ -42,7 +41,6 @@ internal sealed record HostServices(
 
     /// <summary>The services of an archived node that a rebuild can bring back, because it has their files.</summary>
     /// <param name="node">The node in its archive.</param>
-    /// <param name="topology">The topology.</param>
     /// <param name="defaultFiles">
     /// The files that are known to be those of packages. An archive from before format 3 does not tell.
     /// </param>

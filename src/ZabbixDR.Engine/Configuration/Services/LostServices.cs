@@ -4,7 +4,6 @@ namespace ZabbixDR.Engine.Configuration.Services;
 
 /// <summary>The services that a node no longer has at a backup, and that its older archives have.</summary>
 /// <param name="Node">The name of the node.</param>
-/// <param name="Units">Their units.</param>
 /// <param name="Archive">The path of the newest archive that has them; null if it is not in the directory.</param>
 internal sealed record LostServices(string Node, IReadOnlyList<string> Units, string? Archive)
 {

@@ -8,8 +8,6 @@ namespace ZabbixDR.Engine.Configuration.Store;
 /// Chooses the newest archive that has the files of a node. If services or their main files had been lost before
 /// that archive was made, an older one that has them is better.
 /// </summary>
-/// <param name="node">The node.</param>
-/// <param name="topology">The topology.</param>
 internal sealed class ArchiveChoice(INode node, DrTopology topology)
 {
     private readonly List<MainFile> _files = [.. ConfigurationPaths.MainFiles(node.Definition, topology)];
@@ -18,7 +16,6 @@ internal sealed class ArchiveChoice(INode node, DrTopology topology)
     private string? _newest;
     private List<MainFile> _missing = [];
 
-    /// <summary>The node.</summary>
     public INode Node => node;
 
     /// <summary>The path of the archive; null if none has the node.</summary>

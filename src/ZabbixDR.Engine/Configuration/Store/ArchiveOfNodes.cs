@@ -2,7 +2,6 @@ namespace ZabbixDR.Engine.Configuration.Store;
 
 /// <summary>An archive, and the nodes whose files are taken from it.</summary>
 /// <param name="Path">The path of the archive.</param>
-/// <param name="Nodes">The nodes.</param>
 /// <param name="Notice">What the user should know about the choice; null for the newest archive.</param>
 public sealed record ArchiveOfNodes(string Path, IReadOnlyList<INode> Nodes, string? Notice = null)
 {

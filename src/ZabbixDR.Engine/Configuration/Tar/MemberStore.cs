@@ -14,7 +14,6 @@ internal static class MemberStore
     /// <param name="node">The node's name.</param>
     /// <param name="tar">Its tar stream.</param>
     /// <param name="destination">The file for the members.</param>
-    /// <param name="cancellation">Ends it.</param>
     /// <param name="keeps">Whether to store a file with this path and content; null for all.</param>
     /// <returns>The members, and a sentence about each device. Devices are left out.</returns>
     /// <exception cref="InvalidDataException">The stream is not what tar writes on a healthy node.</exception>

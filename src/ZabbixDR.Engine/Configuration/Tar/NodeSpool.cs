@@ -40,10 +40,8 @@ internal sealed class NodeSpool : IAsyncDisposable
 
     /// <summary>Reads the files of a node.</summary>
     /// <param name="source">The node and its paths.</param>
-    /// <param name="topology">The topology.</param>
     /// <param name="directory">The directory whose file system holds the spool.</param>
     /// <param name="limit">How many bytes the files may have together.</param>
-    /// <param name="cancellation">Ends it.</param>
     /// <exception cref="DrException">
     /// Those of <see cref="PathProbe"/>, <see cref="NodeTar"/> and <see cref="FileErrors"/>.
     /// </exception>

@@ -33,7 +33,6 @@ internal static class NodeTar
     /// <param name="content">Absolute paths that exist.</param>
     /// <param name="destination">The file for the members. It stays empty if there is no path.</param>
     /// <param name="limit">How many bytes the files may have together.</param>
-    /// <param name="cancellation">Ends it.</param>
     /// <returns>The members, and the warnings and errors of tar, one sentence each.</returns>
     /// <exception cref="DrException">
     /// Those of <see cref="INode"/>, <c>ConfigurationTooLarge</c>, <c>ConfigurationStreamStalled</c> and

@@ -49,7 +49,6 @@ internal sealed record TarHeader(
 
     /// <summary>Gives a file another name. Its other attributes stay.</summary>
     /// <param name="header">The header blocks of the file.</param>
-    /// <param name="name">The name.</param>
     public static byte[] Rename(ReadOnlySpan<byte> header, string name)
     {
         var main = header[^TarScanner.BlockSize..];

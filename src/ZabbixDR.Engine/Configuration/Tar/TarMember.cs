@@ -44,8 +44,6 @@ internal sealed class TarMember : IDisposable
     /// <summary>Writes a member to another tar stream.</summary>
     /// <param name="destination">The tar stream.</param>
     /// <param name="header">Its header blocks.</param>
-    /// <param name="content">Its content.</param>
-    /// <param name="cancellation">Ends it.</param>
     public static async Task WriteAsync(
         Stream destination, ReadOnlyMemory<byte> header, Stream content, CancellationToken cancellation)
     {

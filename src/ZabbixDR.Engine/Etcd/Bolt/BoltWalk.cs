@@ -28,7 +28,6 @@ internal sealed class BoltWalk
     /// <summary>Walks a database.</summary>
     /// <param name="file">The database, whose size is no more than the file's.</param>
     /// <param name="visitor">Receives the content, up to the first damage.</param>
-    /// <param name="cancellation">Ends the walk.</param>
     /// <exception cref="InvalidDataException">The database is damaged. The message says where and how.</exception>
     public static void Run(BoltFile file, IBoltVisitor visitor, CancellationToken cancellation) =>
         new BoltWalk(file, visitor, cancellation).Run();

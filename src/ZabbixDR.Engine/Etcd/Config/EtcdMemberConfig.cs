@@ -9,7 +9,6 @@ namespace ZabbixDR.Engine.Etcd.Config;
 /// </summary>
 /// <param name="Name">The member's name.</param>
 /// <param name="User">The user that it runs as.</param>
-/// <param name="DataDirectory">Its data directory.</param>
 /// <param name="InitialCluster">All members' names and peer URLs, as in the settings; empty if not set.</param>
 /// <param name="PeerUrls">Its own peer URLs, as it advertises them.</param>
 internal sealed record EtcdMemberConfig(
@@ -71,10 +70,8 @@ internal sealed record EtcdMemberConfig(
 
     /// <summary>Reads the settings that will be in force once an archive's files are on the node.</summary>
     /// <param name="node">The node. It need not have the unit.</param>
-    /// <param name="unit">The unit.</param>
     /// <param name="archivedPaths">The paths of the archive's files.</param>
     /// <param name="readFile">Reads a file from the archive, or else from the node; null if there is none.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">As above, and those of the reader.</exception>
     public static async Task<EtcdMemberConfig> ReadAsync(
         INode node, string unit, IEnumerable<string> archivedPaths, Func<string, Task<string?>> readFile,

@@ -27,7 +27,6 @@ internal sealed class EtcdStartup
         ConfigFile = PathOf(FileFlag);
     }
 
-    /// <summary>The unit.</summary>
     public UnitDefinition Unit { get; }
 
     /// <summary>The unit's command.</summary>

@@ -1,7 +1,6 @@
 namespace ZabbixDR.Engine.Etcd.Config;
 
 /// <summary>A WAL directory outside the member's data (<c>wal-dir</c>). A recovery moves it with the data.</summary>
-/// <param name="Path">The directory.</param>
 /// <param name="Aside">Its name after a run has copied or moved it.</param>
 /// <param name="User">Its owner.</param>
 internal sealed record SeparateWal(string Path, string Aside, string User)

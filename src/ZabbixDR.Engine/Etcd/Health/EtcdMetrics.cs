@@ -17,7 +17,6 @@ internal sealed record EtcdMetrics
     /// <summary>Its id, in hexadecimal.</summary>
     public string? MemberId { get; private init; }
 
-    /// <summary>Its version.</summary>
     public string? Version { get; private init; }
 
     /// <summary>The maximum size of its database.</summary>

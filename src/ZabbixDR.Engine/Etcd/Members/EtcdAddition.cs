@@ -22,7 +22,6 @@ public sealed class EtcdAddition
         _list = list;
     }
 
-    /// <summary>The node.</summary>
     public string Node { get; }
 
     /// <summary>The URL at which the other members reach it.</summary>
@@ -35,8 +34,6 @@ public sealed class EtcdAddition
     public string? Note { get; internal init; }
 
     /// <summary>Adds the node as a learner, unless it is one already.</summary>
-    /// <param name="permit">The permission for the change.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <returns>The learner. It has no name until it starts.</returns>
     /// <exception cref="DrException">
     /// <c>EtcdMembersUnsettled</c>, and those of a connection to the member that is asked.
@@ -58,8 +55,6 @@ public sealed class EtcdAddition
     }
 
     /// <summary>Waits until the learner has started and caught up, and promotes it.</summary>
-    /// <param name="permit">The permission for the change.</param>
-    /// <param name="learner">The learner.</param>
     /// <param name="limit">
     /// The longest wait. The time needed grows with the data, and includes the start of etcd on the node.
     /// </param>

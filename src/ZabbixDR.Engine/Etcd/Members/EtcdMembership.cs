@@ -26,7 +26,6 @@ public sealed class EtcdMembership
     /// The member to ask, by its name or its endpoint's URL; null for the best one, or without a quorum the one with
     /// the most of the raft log.
     /// </param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>EtcdHasNoHealthyMember</c>, where none answers; those of <see cref="EtcdCluster.LookAsync"/> and of a
     /// connection to the member.
@@ -48,7 +47,6 @@ public sealed class EtcdMembership
 
     /// <summary>Checks whether a member can be removed. Changes nothing.</summary>
     /// <param name="member">The member, by its id, its name in etcd, or its node's name.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>EtcdMemberUnknown</c>, <c>EtcdRemovalCostsQuorum</c>, <c>EtcdHasNoHealthyMember</c>, and those of a
     /// connection to a member.
@@ -71,7 +69,6 @@ public sealed class EtcdMembership
 
     /// <summary>Checks whether members can be removed one after the other. Changes nothing.</summary>
     /// <param name="names">The members, each by its id, its name in etcd, or its node's name.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>EtcdVotersHealthy</c>, and those of <see cref="PrepareRemovalAsync"/>.
     /// </exception>
@@ -96,7 +93,6 @@ public sealed class EtcdMembership
     /// <param name="peerUrl">
     /// The URL at which the other members reach it; null for its address with the others' scheme and port.
     /// </param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>EtcdMemberNotInTopology</c>, <c>EtcdMemberExists</c>, <c>EtcdHasNoHealthyMember</c>, and those of a
     /// connection to a member.

@@ -14,7 +14,6 @@ public sealed class EtcdRemoval
         _voice = voice;
     }
 
-    /// <summary>The member.</summary>
     public EtcdMember Member { get; }
 
     /// <summary>True where the member is healthy: the user may have meant another one.</summary>
@@ -24,8 +23,6 @@ public sealed class EtcdRemoval
     public string Text => $"{QuorumRules.Show(Member)} ({Member.Id}{(Member.IsLearner ? ", a learner" : "")})";
 
     /// <summary>Removes the member. Its process then ends by itself; its data directory stays.</summary>
-    /// <param name="permit">The permission for the change.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of a connection to the member that is asked.</exception>
     public async Task RunAsync(ChangePermit permit, CancellationToken cancellation)
     {

@@ -28,7 +28,6 @@ public sealed class EtcdSnapshotSource
     /// </summary>
     /// <param name="folder">An existing directory on this machine.</param>
     /// <param name="progress">Receives the progress, by size.</param>
-    /// <param name="cancellation">Cancels the snapshot.</param>
     /// <exception cref="DrException">
     /// <c>SnapshotDiskFull</c>, <c>SnapshotStreamBroken</c>, <c>SnapshotChecksumWrong</c>, <c>SnapshotUnsound</c>,
     /// <c>SnapshotUnwritable</c>, <c>EtcdPasswordWrong</c>, and those of a connection to the member.

@@ -14,7 +14,6 @@ internal sealed partial class PatroniKeys
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
 
     /// <summary>Adds a key's next change.</summary>
-    /// <param name="key">The key.</param>
     /// <param name="value">Its value; empty where it is too large to be Patroni's.</param>
     /// <param name="isDeleted">Whether the change deletes the key.</param>
     public void Take(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool isDeleted)

@@ -25,12 +25,9 @@ internal static class SnapshotsHere
     }
 
     /// <summary>Checks each whole file, as many at once as there are processors.</summary>
-    /// <param name="files">The files.</param>
     /// <param name="failed">
     /// Receives the failure of an unreadable file, which stays in the list without a result.
     /// </param>
-    /// <param name="progress">Receives the progress.</param>
-    /// <param name="cancellation">Cancels the check.</param>
     public static async Task<IReadOnlyList<EtcdSnapshotFile>> VerifyAsync(
         IReadOnlyList<EtcdSnapshotFile> files,
         Action<DrException> failed,

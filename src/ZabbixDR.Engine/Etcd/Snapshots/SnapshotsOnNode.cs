@@ -34,13 +34,10 @@ internal static class SnapshotsOnNode
             .Select(command => new ObservingQuestion(command, new Dictionary<string, string>()));
 
     /// <summary>Lists the copies, the newest first; empty where there is no such directory.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="directory">The directory.</param>
     /// <param name="verify">
     /// True to have the node compute each file's checksum. It has to read all files for that.
     /// </param>
     /// <param name="members">The members' names.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<IReadOnlyList<EtcdSnapshotFile>> ListAsync(
         INode node, string directory, bool verify, IReadOnlyList<string> members, CancellationToken cancellation)

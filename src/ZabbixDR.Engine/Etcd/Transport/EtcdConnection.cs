@@ -95,7 +95,6 @@ internal sealed class EtcdConnection : IDisposable
     /// <param name="linearizable">
     /// True for the cluster's list, which needs a quorum; false for this member's own.
     /// </param>
-    /// <param name="cancellation">Ends the wait.</param>
     public async Task<IReadOnlyCollection<Member>> MembersAsync(bool linearizable, CancellationToken cancellation)
     {
         var request = new MemberListRequest { Linearizable = linearizable };

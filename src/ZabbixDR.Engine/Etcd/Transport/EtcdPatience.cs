@@ -15,9 +15,7 @@ internal static class EtcdPatience
 
     /// <summary>Repeats the promotion of a learner while it has not caught up.</summary>
     /// <param name="limit">The longest wait. The time needed grows with the data that the learner receives.</param>
-    /// <param name="promotion">The promotion.</param>
     /// <param name="wait">The work before each further attempt.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>EtcdLearnerBehind</c>, after the limit; those of the promotion.</exception>
     public static Task WhileBehindAsync(
         TimeSpan limit, Func<Task> promotion, Func<Task> wait, CancellationToken cancellation) =>

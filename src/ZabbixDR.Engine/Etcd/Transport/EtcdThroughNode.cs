@@ -25,7 +25,6 @@ public static class EtcdThroughNode
     /// The user and password, for an etcd that lists its members only after a login (3.4.42, 3.5.28, 3.6.9 and later);
     /// null for none.
     /// </param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>EtcdAnswerUnreadable</c>, and those of <see cref="INode"/>.</exception>
     public static async Task<IReadOnlyList<EtcdMemberEntry>> ListMembersAsync(
         INode node,

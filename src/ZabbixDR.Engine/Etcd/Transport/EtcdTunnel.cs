@@ -30,8 +30,6 @@ internal sealed class EtcdTunnel(INode node, EtcdSettings settings)
 
     /// <summary>Connects to the member's port.</summary>
     /// <param name="host">The member's address; null to try the node's address, then the loopback address.</param>
-    /// <param name="port">The port.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of <see cref="SocketRelay"/>.</exception>
     public async Task<Stream> ConnectAsync(string? host, int port, CancellationToken cancellation)
     {

@@ -10,9 +10,7 @@ internal static class CopyToNode
     public static TimeSpan TimeFor(long size) => TimeSpan.FromSeconds(30 + (size / (10 * 1024 * 1024)));
 
     /// <summary>Copies the file. Only its owner can read the copy.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="path">The path of the copy. Its directory is created if it is missing.</param>
-    /// <param name="file">The file.</param>
     /// <param name="cancellation">Ends it. An unfinished copy is removed.</param>
     /// <returns>The SHA-256 of the copy, in lower-case hexadecimal.</returns>
     /// <exception cref="DrException">Those of <see cref="NodeFiles"/>.</exception>

@@ -10,7 +10,6 @@ internal static class FetchFile
     /// <param name="path">The path on the node.</param>
     /// <param name="directory">The directory on this machine.</param>
     /// <param name="extension">The end of the new file's name.</param>
-    /// <param name="progress">Receives the progress.</param>
     /// <param name="cancellation">Ends it. An unfinished file is removed.</param>
     /// <returns>The path of the file on this machine.</returns>
     /// <exception cref="DrException">

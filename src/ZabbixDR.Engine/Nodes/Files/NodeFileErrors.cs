@@ -4,7 +4,6 @@ namespace ZabbixDR.Engine.Nodes.Files;
 internal static class NodeFileErrors
 {
     /// <summary>Converts a program's message about a file, in the C locale, into an error.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="tried">What was tried, as a noun phrase.</param>
     /// <param name="said">The program's message.</param>
     /// <param name="cause">The inner exception.</param>

@@ -6,7 +6,6 @@ public enum NodeFileKind
     /// <summary>A regular file.</summary>
     File,
 
-    /// <summary>A directory.</summary>
     Directory,
 
     /// <summary>A symbolic link, which is not followed.</summary>

@@ -10,9 +10,6 @@ public static class NodeFiles
     private const string Root = "root";
 
     /// <summary>Reads the attributes of a file. Links are not followed.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="path">The path.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <param name="user">
     /// The user that reads; null for the login user. On NFS with root_squash, root may see less than the owner of the
     /// files. The same holds for the other members.
@@ -34,9 +31,6 @@ public static class NodeFiles
     }
 
     /// <summary>Lists a directory by name, without its subdirectories' content.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="directory">The directory.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <param name="user">The user that reads.</param>
     public static async Task<IReadOnlyList<NodeFile>> ListAsync(
         INode node, string directory, CancellationToken cancellation, string? user = Root)
@@ -54,9 +48,6 @@ public static class NodeFiles
     /// Lists the names in a directory; none if the directory does not exist. Unlike find, this also works for a user
     /// who may not enter the login user's home.
     /// </summary>
-    /// <param name="node">The node.</param>
-    /// <param name="directory">The directory.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <param name="user">The user that reads.</param>
     public static async Task<IReadOnlyList<string>> NamesAsync(
         INode node, string directory, CancellationToken cancellation, string? user = Root)
@@ -75,10 +66,7 @@ public static class NodeFiles
     }
 
     /// <summary>Reads a small file.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="path">The file.</param>
     /// <param name="limit">The maximum size in bytes. The content is held in memory.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <param name="user">The user that reads.</param>
     /// <exception cref="DrException"><c>NodeFileTooLarge</c>.</exception>
     public static async Task<byte[]> ReadAsync(
@@ -94,9 +82,7 @@ public static class NodeFiles
     }
 
     /// <summary>Reads a configuration file; null if it does not exist.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="path">The file: UTF-8, at most 1 MiB.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <param name="user">The user that reads.</param>
     /// <exception cref="DrException"><c>NodeFileTooLarge</c>.</exception>
     public static async Task<string?> ReadTextAsync(
@@ -137,11 +123,8 @@ public static class NodeFiles
     }
 
     /// <summary>Copies a file's content into a stream.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="path">The file.</param>
     /// <param name="destination">The stream. After an error it contains a part of the file.</param>
     /// <param name="timeLimit">The time limit. Choose it by the size of the file and the speed of the network.</param>
-    /// <param name="cancellation">Ends the copying.</param>
     /// <param name="user">The user that reads.</param>
     public static async Task CopyToAsync(
         INode node, string path, Stream destination, TimeSpan timeLimit,
@@ -154,10 +137,7 @@ public static class NodeFiles
     }
 
     /// <summary>The SHA-256 of a file's content, as 64 lower-case hexadecimal digits.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="path">The file.</param>
     /// <param name="timeLimit">The time limit. Choose it by the size of the file: some hundred MiB a second.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <param name="user">The user that reads.</param>
     public static async Task<string> Sha256Async(
         INode node, string path, TimeSpan timeLimit, CancellationToken cancellation, string? user = Root)
@@ -176,11 +156,7 @@ public static class NodeFiles
     /// Writes a small file completely or not at all, with <see cref="IChangingNode.WriteFileAsync"/>, and converts its
     /// errors.
     /// </summary>
-    /// <param name="node">The node.</param>
-    /// <param name="path">The file.</param>
-    /// <param name="content">The content.</param>
     /// <param name="attributes">Owner, group and mode.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>NodeDiskFull</c>, <c>NodeOwnerUnknown</c>: nothing was left behind.</exception>
     public static Task WriteAsync(
         IChangingNode node, string path, byte[] content, FileAttributesOnNode attributes,
@@ -191,13 +167,10 @@ public static class NodeFiles
     }
 
     /// <summary>Writes a file of any length completely or not at all.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="path">The file.</param>
     /// <param name="content">The content, from the stream's current position.</param>
     /// <param name="length">The number of bytes to write. If the stream has fewer, nothing is written.</param>
     /// <param name="attributes">Owner, group and mode.</param>
     /// <param name="timeLimit">The time limit. Choose it by the length and the speed of the network.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>NodeDiskFull</c>, <c>NodeOwnerUnknown</c>: nothing was left behind.</exception>
     public static async Task WriteAsync(
         IChangingNode node, string path, Stream content, long length, FileAttributesOnNode attributes,

@@ -11,7 +11,6 @@ internal static partial class ThisMachine
 
     /// <summary>Runs a command line in the shell of this machine, and waits for its end.</summary>
     /// <param name="line">The command line.</param>
-    /// <param name="cancellation">Ends the command.</param>
     /// <returns>The exit code, and what the command has printed.</returns>
     public static Task<(int ExitCode, string Said)> RunAsync(string line, CancellationToken cancellation) =>
         RunAsync(line, [], cancellation);

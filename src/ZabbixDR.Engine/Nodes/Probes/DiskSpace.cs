@@ -1,7 +1,6 @@
 namespace ZabbixDR.Engine.Nodes.Probes;
 
 /// <summary>The disk space of the file system that holds a path on a node.</summary>
-/// <param name="Path">The path.</param>
 /// <param name="MountPoint">The mount point of its file system.</param>
 /// <param name="Size">The size in bytes; null if the user cannot read it, or it does not answer.</param>
 /// <param name="Free">The bytes that ordinary users can still use; null if the size is.</param>
@@ -22,9 +21,7 @@ public sealed record DiskSpace(string Path, string MountPoint, long? Size, long?
     public int? FreeInodePercent => Inodes is { } all && FreeInodes is { } free ? (int)(free * 100.0 / all) : null;
 
     /// <summary>Reads the disk space of each path with one command.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="paths">Absolute paths. They need not exist.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <param name="user">The user who can follow links in these paths; null for the login user.</param>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<IReadOnlyList<DiskSpace>> ReadAsync(

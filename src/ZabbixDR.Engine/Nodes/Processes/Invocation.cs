@@ -11,7 +11,6 @@ internal sealed record Invocation(IReadOnlyList<string> Vector, ReadOnlyMemory<b
     private static readonly string[] Unasked = ["env", "SSH_ASKPASS_REQUIRE=force", "SSH_ASKPASS=/bin/false"];
 
     /// <summary>Builds the form in which a command is sent.</summary>
-    /// <param name="command">The command.</param>
     /// <param name="become">How to become another user; null if the login user runs it.</param>
     /// <param name="isConversation">Whether the caller uses the command's standard input.</param>
     /// <param name="needsTerminal">

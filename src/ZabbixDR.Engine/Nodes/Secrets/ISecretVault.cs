@@ -6,7 +6,6 @@ public interface ISecretVault
     /// <summary>Reads a secret.</summary>
     /// <param name="reference">The name of the secret.</param>
     /// <param name="purpose">The purpose of the secret, for the error.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">The secret cannot be read. The message gives the reason.</exception>
     Secret Read(SecretReference reference, string purpose, CancellationToken cancellation);
 }

@@ -12,7 +12,6 @@ internal sealed class SshIdentities
     private SshIdentities(IReadOnlyList<IPrivateKeySource> keys, Exception? problem) =>
         (Keys, Problem) = (keys, problem);
 
-    /// <summary>The keys.</summary>
     public IReadOnlyList<IPrivateKeySource> Keys { get; }
 
     /// <summary>Why a key is missing; null if none is.</summary>

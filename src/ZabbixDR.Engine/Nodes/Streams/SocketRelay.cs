@@ -19,10 +19,8 @@ public static class SocketRelay
     private static readonly string[] s_nobodyListens = ["Connection refused", "No such file or directory"];
 
     /// <summary>Connects to a Unix socket on the node.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="path">The path of the socket on the node.</param>
     /// <param name="user">The user for peer authentication; null for the login user.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>SocketRefused</c>, <c>SocketForbidden</c>, <c>SocketFailed</c>, <c>SocketTimedOut</c>, and those of
     /// <see cref="INode"/>.
@@ -32,10 +30,7 @@ public static class SocketRelay
         ConnectAsync(node, path, user, null, cancellation, "python3", "-ISc", s_script, path);
 
     /// <summary>Connects to a TCP port from the node.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="host">The host, as the node resolves it.</param>
-    /// <param name="port">The port.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>SocketRefused</c>, <c>SocketForbidden</c>, <c>SocketFailed</c>, <c>SocketTimedOut</c>, and those of
     /// <see cref="INode"/>.

@@ -4,7 +4,6 @@ using ZabbixDR.Engine.Nodes.Secrets;
 namespace ZabbixDR.Engine.Nodes.Sudo;
 
 /// <summary>How a command runs as another user.</summary>
-/// <param name="User">The user.</param>
 /// <param name="Password">The login user's password for sudo; null if the sudo rules ask for none.</param>
 internal sealed record RunAs(string User, Secret? Password)
 {

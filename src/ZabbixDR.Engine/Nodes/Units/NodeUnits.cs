@@ -17,7 +17,6 @@ public static class NodeUnits
     /// <c>ConnectionLost</c>, and <see cref="FindAsync"/> shows whether the unit started. A second start with the same
     /// name is always refused.
     /// </summary>
-    /// <param name="node">The node.</param>
     /// <param name="request">The work.</param>
     /// <param name="cancellation">Ends the wait. The unit may have started by then.</param>
     /// <exception cref="DrException">
@@ -41,15 +40,12 @@ public static class NodeUnits
     }
 
     /// <summary>Finds a unit by its name and reads its state.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="name">The unit's name.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>UnitUnreadable</c>.</exception>
     public static Task<UnitReading> FindAsync(INode node, UnitName name, CancellationToken cancellation) =>
         UnitReader.ReadAsync(node, name, cancellation);
 
     /// <summary>Copies the unit's output (standard output and error, in their order) until the unit ends.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="name">The unit's name.</param>
     /// <param name="offset">The number of bytes that the caller already has.</param>
     /// <param name="destination">
@@ -85,7 +81,6 @@ public static class NodeUnits
     /// <see cref="UnitRequest.StopGrace"/>. Returns when systemd has done so. A unit that has ended already does not
     /// change.
     /// </summary>
-    /// <param name="node">The node.</param>
     /// <param name="name">The unit's name.</param>
     /// <param name="cancellation">Ends the wait. systemd still ends the unit.</param>
     /// <returns>The state of the ended unit.</returns>
@@ -107,7 +102,6 @@ public static class NodeUnits
     }
 
     /// <summary>Waits until a unit has ended.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="name">The unit's name.</param>
     /// <param name="cancellation">Ends the wait. The unit continues.</param>
     /// <returns>The state of the ended unit.</returns>
@@ -118,9 +112,7 @@ public static class NodeUnits
     /// <summary>
     /// Removes the output and result of an ended unit from the node. Its name can then be used again.
     /// </summary>
-    /// <param name="node">The node.</param>
     /// <param name="name">The unit's name.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>UnitStillRuns</c>.</exception>
     public static async Task ForgetAsync(IChangingNode node, UnitName name, CancellationToken cancellation)
     {

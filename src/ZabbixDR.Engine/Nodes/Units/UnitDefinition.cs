@@ -29,10 +29,8 @@ internal sealed partial record UnitDefinition(
 
     /// <summary>Reads the unit that will be in force once an archive's files are on the node.</summary>
     /// <param name="node">The node. It need not have the unit.</param>
-    /// <param name="unit">The unit.</param>
     /// <param name="archivedPaths">The paths of the archive's files.</param>
     /// <param name="readFile">Reads a file from the archive, or else from the node; null if there is none.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of <see cref="INode"/> and of the reader.</exception>
     public static async Task<UnitDefinition> ReadAsync(
         INode node, string unit, IEnumerable<string> archivedPaths, Func<string, Task<string?>> readFile,

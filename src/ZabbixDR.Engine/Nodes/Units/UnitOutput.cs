@@ -58,9 +58,7 @@ internal static class UnitOutput
     }
 
     /// <summary>Waits until the unit no longer runs.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="name">The unit.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public static async Task<UnitReading> WaitAsync(INode node, UnitName name, CancellationToken cancellation)
     {
         return (await Poll.UpTo(LongestPause)

@@ -2,7 +2,6 @@ namespace ZabbixDR.Engine.Nodes.Units;
 
 /// <summary>The state of a unit on a node.</summary>
 /// <param name="Name">The unit's name.</param>
-/// <param name="State">Its state.</param>
 public sealed record UnitReading(UnitName Name, UnitState State)
 {
     /// <summary>

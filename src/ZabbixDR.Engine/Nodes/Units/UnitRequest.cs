@@ -21,10 +21,8 @@ public sealed record UnitRequest
     /// <summary>The unit's name.</summary>
     public UnitName Name { get; }
 
-    /// <summary>The program.</summary>
     public string Program { get; }
 
-    /// <summary>The arguments.</summary>
     public IReadOnlyList<string> Arguments { get; }
 
     /// <summary>The user that runs the program.</summary>

@@ -19,7 +19,6 @@ internal static partial class UnitWords
             script, found => variables.GetValueOrDefault(found.Groups["name"].Value, found.Value)));
 
     /// <summary>Removes words from a line, and leaves the others as they are written.</summary>
-    /// <param name="line">The line.</param>
     /// <param name="isRemoved">Decides by the word before, and the word itself.</param>
     public static string Remove(string line, Func<string, string, bool> isRemoved)
     {

@@ -52,7 +52,6 @@ internal sealed record BackupHistory(IReadOnlyDictionary<int, IReadOnlyList<stri
             && BackupLabel.In(set.Label)?.FullTime <= now);
 
     /// <summary>The labels that block backups, one for each repository.</summary>
-    /// <param name="state">The state.</param>
     /// <param name="history">The history; null if only the existing sets are known.</param>
     public static IEnumerable<FutureLabel> FutureLabels(DeploymentState state, BackupHistory? history)
     {

@@ -75,7 +75,6 @@ internal sealed record RebuildCheck(string? Divergence, string? BackupFault, str
         }
     }
 
-    /// <param name="state">The state.</param>
     /// <param name="wal">What the primary and the archive have.</param>
     /// <param name="own">The segments in the standby's pg_wal.</param>
     /// <param name="control">Its control file; null if it has no valid one.</param>

@@ -58,11 +58,8 @@ internal sealed partial class ReadNodeSettings
         stop => RunAsync(deployment.Topology, node, null, deployment.Secrets, stop),
         cancellation);
 
-    /// <param name="topology">The topology.</param>
-    /// <param name="node">The node.</param>
     /// <param name="archive">The archived files; null to read those of the host.</param>
     /// <param name="secrets">The topology's secrets; null to leave out passwords, keys and certificates.</param>
-    /// <param name="cancellation">Ends the reading.</param>
     public static async Task<NodeSettings> RunAsync(
         DrTopology topology, INode node, IArchivedFiles? archive, SecretReader? secrets, CancellationToken cancellation)
     {

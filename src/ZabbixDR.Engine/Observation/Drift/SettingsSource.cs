@@ -8,10 +8,8 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Observation.Drift;
 
 /// <summary>Finds the configuration of each service as the service does: on the host, or in an archive.</summary>
-/// <param name="node">The node.</param>
 /// <param name="paths">Its paths and units.</param>
 /// <param name="archive">The archived files; null to read those of the host.</param>
-/// <param name="cancellation">Ends the reading.</param>
 internal sealed class SettingsSource(
     INode node, NodePaths paths, IArchivedFiles? archive, CancellationToken cancellation)
 {

@@ -6,7 +6,6 @@ namespace ZabbixDR.Engine.Observation.History;
 /// <summary>The archive has a segment that a server has yet to archive, with other content.</summary>
 /// <param name="Node">The server.</param>
 /// <param name="Segment">The first such segment.</param>
-/// <param name="Timeline">Its timeline.</param>
 /// <param name="Until">When the last segment of that timeline was archived.</param>
 internal sealed record ArchiveConflict(string Node, string Segment, int Timeline, DateTimeOffset Until)
 {
@@ -23,12 +22,10 @@ internal sealed record ArchiveConflict(string Node, string Segment, int Timeline
         $"the archive has WAL that {Node} lacks, from segment {Segment} on, archived until {Until:u}";
 
     /// <summary>Compares the WAL that a server has not archived with the archives.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="node">The server.</param>
     /// <param name="archives">The archives of its database.</param>
     /// <param name="waiting">The names of the files that wait to be archived.</param>
     /// <param name="end">Where it writes next, as read after the listings; null for a standby.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public static async Task<ArchiveConflict?> FindAsync(
         DeploymentSession deployment,
         INode node,

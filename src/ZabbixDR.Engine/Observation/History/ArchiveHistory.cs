@@ -15,12 +15,10 @@ internal sealed record ArchiveHistory(
         "SELECT pg_postmaster_start_time(), coalesce(stats_reset, pg_postmaster_start_time()) FROM pg_stat_archiver";
 
     /// <summary>Reads some segments, and compares the listings with the primary.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="node">A server of the database.</param>
     /// <param name="repositories">The listings.</param>
     /// <param name="database">The server's system identifier. archive-get serves no other database.</param>
     /// <param name="primary">Its position and waiting WAL from before the listings; null if it is no primary.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public static async Task<ArchiveHistory> ReadAsync(
         DeploymentSession deployment,
         INode node,

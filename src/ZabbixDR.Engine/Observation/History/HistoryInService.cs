@@ -42,11 +42,8 @@ internal static class HistoryInService
     /// Reads a server's history. pg_wal may have been emptied for pg_resetwal, and the profile Observe cannot read it.
     /// The archive has the history file too.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="node">The server.</param>
-    /// <param name="timeline">Its timeline.</param>
     /// <param name="set">A set of its database, which names the archive; null if there is none.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public static async Task<TimelinePath> ReadPathAsync(
         DeploymentSession deployment, INode node, int timeline, PgBackRestBackup? set, CancellationToken cancellation)
     {

@@ -5,7 +5,6 @@ namespace ZabbixDR.Engine.Observation.History;
 
 /// <summary>A server whose history does not continue the one that a repository has in service.</summary>
 /// <param name="Node">The server.</param>
-/// <param name="Timeline">Its timeline.</param>
 /// <param name="Repository">The repository's number.</param>
 /// <param name="Record">The repository's record.</param>
 internal sealed record ReplacedServer(string Node, int Timeline, int Repository, HistoryRecord Record)

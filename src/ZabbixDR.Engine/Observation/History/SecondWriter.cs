@@ -47,11 +47,8 @@ internal sealed record SecondWriter(int Repository, int Timeline, string What, D
             : [];
 
     /// <summary>Looks at the sets, and lists the ends of the lower timelines.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="primary">The primary.</param>
     /// <param name="content">The sets, as marked by <see cref="HistoryInService"/>.</param>
     /// <param name="listed">The listings, if they were read. Without them, the profile Observe sees no WAL.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public static async Task<IReadOnlyList<SecondWriter>> FindAsync(
         DeploymentSession deployment,
         (INode Node, int Timeline, string Database) primary,

@@ -20,12 +20,9 @@ internal static class StandbyRecords
         """;
 
     /// <summary>The evidence that the standby has records that the primary lacks; null if there is none.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="server">The standby, which may be stopped.</param>
     /// <param name="control">Its control file.</param>
-    /// <param name="primary">The primary.</param>
     /// <param name="wal">The primary's history and archives.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public static async Task<string?> CompareAsync(
         DeploymentSession deployment,
         ServerReading server,

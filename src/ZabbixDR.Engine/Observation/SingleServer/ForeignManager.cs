@@ -29,7 +29,6 @@ internal sealed record ForeignManager(string Program, string Evidence)
     /// <param name="data">The data directory.</param>
     /// <param name="config">The directory of postgresql.conf.</param>
     /// <param name="user">The user that owns the server.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<ForeignManager?> FindAsync(
         INode node, string data, string config, string user, CancellationToken cancellation)

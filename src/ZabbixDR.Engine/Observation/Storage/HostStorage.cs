@@ -19,7 +19,6 @@ internal enum StoragePlace
 /// The storage of a single server's host, which decides what is lost with that host. A repository's key "site" does
 /// not count: it is only a claim.
 /// </summary>
-/// <param name="Topology">The topology.</param>
 /// <param name="Host">The database host.</param>
 /// <param name="Database">The devices of the data directory and of pg_wal.</param>
 /// <param name="Paths">The devices of the other paths that were read.</param>

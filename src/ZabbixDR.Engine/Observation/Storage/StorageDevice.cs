@@ -17,10 +17,8 @@ internal sealed record StorageDevice(string Type, string Source, IReadOnlyList<s
         _ => null,
     };
 
-    /// <param name="node">The node.</param>
     /// <param name="paths">Absolute paths. They need not exist.</param>
     /// <param name="user">The user who can follow links in these paths; null for the login user.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<IReadOnlyList<StorageDevice>> ReadAsync(
         INode node, IEnumerable<string> paths, string? user, CancellationToken cancellation)

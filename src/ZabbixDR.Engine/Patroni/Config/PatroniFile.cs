@@ -38,7 +38,6 @@ public sealed record PatroniFile
     /// <summary>The client certificate's key.</summary>
     public string? EtcdKeyFile { get; init; }
 
-    /// <summary>The etcd user.</summary>
     public string? EtcdUser { get; init; }
 
     /// <summary>PostgreSQL's data directory.</summary>
@@ -53,7 +52,6 @@ public sealed record PatroniFile
     /// <summary>Parses a file that is the whole configuration.</summary>
     /// <param name="node">The node that has the file.</param>
     /// <param name="path">The file's path there.</param>
-    /// <param name="text">Its text.</param>
     /// <exception cref="DrException"><c>PatroniFileUnreadable</c>.</exception>
     public static PatroniFile Parse(string node, string path, string text) =>
         Of(PatroniLayers.Of(node, [(path, text)], []));

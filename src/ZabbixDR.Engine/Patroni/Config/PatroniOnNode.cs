@@ -73,10 +73,8 @@ internal sealed class PatroniOnNode
     }
 
     /// <summary>Reads it where Patroni's unit places it.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="unit">Patroni's unit there.</param>
     /// <param name="usual">The default file, for a unit that names none.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <returns>Null where there is none.</returns>
     /// <exception cref="DrException"><c>PatroniFileUnreadable</c>, those of <see cref="NodeFiles"/>.</exception>
     public static async Task<PatroniOnNode?> ReadAsync(

@@ -31,7 +31,6 @@ internal sealed class PatroniPatch
     public IReadOnlyList<string> Lines =>
         [.. _changes.Select(change => $"{change.Key}: {change.Before ?? Nothing} → {change.After ?? Nothing}")];
 
-    /// <summary>The changes.</summary>
     public IReadOnlyList<PgSettingChange> Changes => _changes;
 
     /// <summary>Compares two configurations.</summary>

@@ -2,7 +2,6 @@ namespace ZabbixDR.Engine.Patroni.Config;
 
 /// <summary>A setting of PostgreSQL in a section below Patroni's postgresql.</summary>
 /// <param name="Section">The section, such as parameters.</param>
-/// <param name="Name">Its name.</param>
 /// <param name="Value">Its value, which may contain a password.</param>
 /// <param name="IsLocal">Whether it is in patroni.yml, and not in the dynamic configuration.</param>
 internal sealed record PatroniSetting(string Section, string Name, string Value, bool IsLocal)

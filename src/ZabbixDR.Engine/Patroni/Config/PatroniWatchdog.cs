@@ -21,9 +21,7 @@ internal static class PatroniWatchdog
     public static ObservingQuestion Question { get; } = new(s_command, new Dictionary<string, string>());
 
     /// <summary>Finds the watchdog device that a process holds open.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="process">The process id of Patroni.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <returns>The path of the device; null if the process holds none.</returns>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<string?> FindAsync(INode node, int process, CancellationToken cancellation)

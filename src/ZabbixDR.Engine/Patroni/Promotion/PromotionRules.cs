@@ -6,7 +6,6 @@ namespace ZabbixDR.Engine.Patroni.Promotion;
 /// Whether Patroni would promote a member once the leader lock is free. Each rule names its function in patroni/ha.py,
 /// 3.0 to 4.1. A pre_promote script can refuse too: a prediction says so, since nobody knows its answer.
 /// </summary>
-/// <param name="cluster">The cluster.</param>
 /// <param name="keys">Its keys in the DCS; null if they cannot be read.</param>
 /// <param name="left">The members that are left and reach each other.</param>
 internal sealed class PromotionRules(PatroniCluster cluster, DcsKeys? keys, IReadOnlyCollection<PatroniMember> left)

@@ -4,7 +4,6 @@ using ZabbixDR.Engine.Nodes.Streams;
 namespace ZabbixDR.Engine.Patroni.Rest;
 
 /// <summary>Opens a connection to Patroni's REST API on one node: directly, or through SSH.</summary>
-/// <param name="node">The node.</param>
 /// <param name="settings">The topology's Patroni section.</param>
 internal sealed class PatroniDialer(INode node, PatroniSettings settings)
 {

@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Patroni.Config;
 namespace ZabbixDR.Engine.Patroni.Rest;
 
 /// <summary>The errors of requests to Patroni's REST API on one node.</summary>
-/// <param name="node">The node.</param>
 /// <param name="settings">The topology's Patroni section.</param>
 internal sealed class PatroniRestErrors(INode node, PatroniSettings settings)
 {

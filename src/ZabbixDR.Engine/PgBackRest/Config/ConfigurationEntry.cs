@@ -1,9 +1,6 @@
 namespace ZabbixDR.Engine.PgBackRest.Config;
 
 /// <summary>An option that pgbackrest.conf must have.</summary>
-/// <param name="Section">Its section.</param>
-/// <param name="Name">Its name.</param>
-/// <param name="Value">Its value.</param>
 /// <param name="Key">The key of the topology file that it comes from.</param>
 /// <param name="IsDefault">
 /// True if the topology does not set it. A different value in the file is then accepted.

@@ -3,7 +3,6 @@ namespace ZabbixDR.Engine.PgBackRest.Config;
 /// <summary>What a host loses with a new configuration. The warnings name no value that could be a secret.</summary>
 /// <param name="before">The text of all files before the change.</param>
 /// <param name="after">The text of all files after it.</param>
-/// <param name="stanza">The stanza.</param>
 internal sealed class ConfigurationLosses(ConfigurationText before, ConfigurationText after, string stanza)
 {
     private static readonly string[] s_location = ["s3-bucket", "azure-container", "gcs-bucket", "sftp-host", "path"];

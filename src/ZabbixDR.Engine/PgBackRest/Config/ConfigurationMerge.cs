@@ -9,7 +9,6 @@ internal static class ConfigurationMerge
     /// <summary>The main file with these options in effect for a stanza.</summary>
     /// <param name="main">The text of the main file.</param>
     /// <param name="included">The text of the included files, which are not changed.</param>
-    /// <param name="stanza">The stanza.</param>
     /// <param name="entries">The options.</param>
     public static ConfigurationText Of(
         string main, string included, string stanza, IReadOnlyList<ConfigurationEntry> entries)

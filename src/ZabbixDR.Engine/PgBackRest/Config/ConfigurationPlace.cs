@@ -10,7 +10,6 @@ internal sealed record ConfigurationPlace(
     IReadOnlyList<ConfigurationPlace.Server> Servers)
 {
     /// <summary>A repository on another node.</summary>
-    /// <param name="Repository">The repository.</param>
     /// <param name="Host">The repository host.</param>
     /// <param name="User">The user that pgBackRest runs as on that host.</param>
     public sealed record HostedRepository(RepositorySettings Repository, DrTopologyNode Host, string User)
@@ -25,7 +24,6 @@ internal sealed record ConfigurationPlace(
     /// <summary>A PostgreSQL server.</summary>
     /// <param name="Host">The node that it runs on; null for this node.</param>
     /// <param name="User">The user that pgBackRest runs as on that node; null for this node.</param>
-    /// <param name="DataDirectory">Its data directory.</param>
     public sealed record Server(DrTopologyNode? Host, string? User, string DataDirectory)
     {
         /// <summary>The name that the node's file has for that host; null for its address.</summary>

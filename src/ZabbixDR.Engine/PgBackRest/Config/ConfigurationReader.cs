@@ -7,7 +7,6 @@ namespace ZabbixDR.Engine.PgBackRest.Config;
 
 /// <summary>Reads pgBackRest's configuration on a node, and asks pgBackRest whether it can work with it.</summary>
 /// <param name="commands">The command lines for the node.</param>
-/// <param name="node">The node.</param>
 internal sealed class ConfigurationReader(PgBackRestCommands commands, INode node)
 {
     /// <summary>
@@ -31,7 +30,6 @@ internal sealed class ConfigurationReader(PgBackRestCommands commands, INode nod
     /// Reads all configuration files of the node's pgBackRest. The node removes secrets from the text.
     /// </summary>
     /// <param name="files">The possible configuration files, in pgBackRest's order.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>ConfigurationUnreadable</c>, and those of <see cref="INode"/>.</exception>
     public Task<PgBackRestSources> ReadSourcesAsync(
         IReadOnlyList<string> files, CancellationToken cancellation) =>
@@ -65,7 +63,6 @@ internal sealed class ConfigurationReader(PgBackRestCommands commands, INode nod
     /// </summary>
     /// <param name="configFile">The path of the file on the node.</param>
     /// <param name="withIncluded">Whether pgBackRest also reads included files.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// Those of <see cref="PgBackRestErrors.From"/> and of <see cref="INode"/>.
     /// </exception>

@@ -39,7 +39,6 @@ internal sealed class ConfigurationText
         .Select(option => option.Name.Split('-')[0]).Where(prefix => prefix is ['r', 'e', 'p', 'o', _, ..]).Distinct();
 
     /// <summary>The value that a command uses; null if the option is not set for it.</summary>
-    /// <param name="stanza">The stanza.</param>
     /// <param name="command">The command; null for one without a section of its own.</param>
     /// <param name="name">The option.</param>
     public string? InEffect(string stanza, string? command, string name) =>

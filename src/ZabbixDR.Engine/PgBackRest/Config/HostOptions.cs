@@ -5,7 +5,6 @@ namespace ZabbixDR.Engine.PgBackRest.Config;
 /// write them again, so a new file takes them over.
 /// </summary>
 /// <param name="host">The text of the host's files.</param>
-/// <param name="stanza">The stanza.</param>
 internal sealed partial class HostOptions(ConfigurationText host, string stanza)
 {
     private bool HasOtherStanzas => host.Stanzas.Any(other => other.Length > 0 && other != stanza);

@@ -36,7 +36,6 @@ public sealed record PgBackRestFile
     /// <summary>The repository's type. Default: posix.</summary>
     public string RepositoryType { get; init; } = "posix";
 
-    /// <summary>The repository's path.</summary>
     public string RepositoryPath { get; init; } = DefaultPath;
 
     /// <summary>The retention that expire applies.</summary>
@@ -87,7 +86,6 @@ public sealed record PgBackRestFile
     /// <summary>
     /// Reads the file's text, which is in pgBackRest's INI format. Options in section global apply to all stanzas.
     /// </summary>
-    /// <param name="text">The text.</param>
     /// <param name="stanza">The stanza whose options count; null for the first one.</param>
     /// <param name="repository">The number of the repository to describe.</param>
     public static PgBackRestFile Parse(string text, string? stanza = null, int repository = 1)

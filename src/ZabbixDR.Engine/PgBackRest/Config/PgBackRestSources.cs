@@ -58,10 +58,8 @@ internal sealed record PgBackRestSources(string Path, string? Main, IReadOnlyLis
     }
 
     /// <summary>Reads the files with their secrets.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="files">The possible configuration files, in pgBackRest's order.</param>
     /// <param name="user">The user that reads them; null for the login user.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of <see cref="NodeFiles"/>.</exception>
     public static Task<PgBackRestSources> ReadAsync(
         INode node, IReadOnlyList<string> files, string? user, CancellationToken cancellation) =>

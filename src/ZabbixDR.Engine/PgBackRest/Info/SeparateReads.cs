@@ -22,7 +22,6 @@ internal sealed class SeparateReads(
     /// The time after which the others are given up if one has answered. Default: a multiple of its time, since a busy
     /// node slows all of them.
     /// </param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of the reading, if no repository could be read.</exception>
     public async Task<StanzaContent> RunAsync(TimeSpan? patience, CancellationToken cancellation)
     {

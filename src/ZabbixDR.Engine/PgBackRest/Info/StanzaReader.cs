@@ -6,7 +6,6 @@ namespace ZabbixDR.Engine.PgBackRest.Info;
 
 /// <summary>Asks <c>pgbackrest info</c> on a node about the stanza and its backup sets.</summary>
 /// <param name="commands">The command lines for the node.</param>
-/// <param name="node">The node.</param>
 internal sealed class StanzaReader(PgBackRestCommands commands, INode node)
 {
     private FailureExplainer Explainer => new(commands, node);

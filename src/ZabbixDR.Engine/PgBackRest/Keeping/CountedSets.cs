@@ -16,7 +16,6 @@ internal static class CountedSets
         !set.IsOutsideHistory && !set.Annotations.ContainsKey(BackupRequest.RunAnnotation);
 
     /// <summary>The limits with which pgBackRest keeps what a retention asks for.</summary>
-    /// <param name="retention">The retention.</param>
     /// <param name="sets">The sets of one repository, oldest first.</param>
     /// <param name="now">The time from which days are counted.</param>
     public static Retention Raise(Retention retention, IReadOnlyList<PgBackRestBackup> sets, DateTimeOffset now)

@@ -146,7 +146,6 @@ internal sealed partial record VerifyReport
 
     /// <summary>A missing or damaged file.</summary>
     /// <param name="Path">Its path within <c>archive/STANZA</c> or <c>backup/STANZA</c>.</param>
-    /// <param name="State">Its state.</param>
     /// <param name="Why">The reason in pgBackRest's words.</param>
     internal sealed record BadFile(string Path, PgBackRestFileState State, string Why);
 }

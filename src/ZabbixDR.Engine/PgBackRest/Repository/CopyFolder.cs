@@ -12,7 +12,6 @@ namespace ZabbixDR.Engine.PgBackRest.Repository;
 /// Their printed runbooks take the last line of <c>sort -t / -k 2</c> for the newest archive. So the second part of
 /// its path sorts after "zabbix-config", and after that of its predecessors.
 /// </remarks>
-/// <param name="Stanza">The stanza.</param>
 /// <param name="Name">The name of a later one; null for the first.</param>
 internal sealed partial record CopyFolder(string Stanza, string? Name = null)
 {

@@ -6,7 +6,6 @@ using ZabbixDR.Engine.Store;
 namespace ZabbixDR.Engine.PgBackRest.Repository;
 
 /// <summary>The module's own files in a repository, through the pgBackRest of a node that reaches it.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="User">The account that runs pgBackRest; null for the login user.</param>
 /// <param name="Number">The repository's number.</param>
 /// <param name="Options">Its options. The node's configuration file is not read.</param>
@@ -68,11 +67,8 @@ internal sealed record RepositoryFiles(INode Node, string? User, int Number, Sto
 
     /// <summary>Stores a file, and reads it back.</summary>
     /// <param name="changing">The node.</param>
-    /// <param name="stanza">The stanza.</param>
     /// <param name="name">The file's name.</param>
-    /// <param name="content">Its content.</param>
     /// <param name="readControl">Gets a pg_control in Base64, which a new inner repository needs.</param>
-    /// <param name="cancellation">Ends the upload.</param>
     public async Task<PlacedFile> PutAsync(
         IChangingNode changing,
         string stanza,

@@ -13,9 +13,7 @@ public static class RepositoryGuard
     private static ObservingCommand ReadMounts => new("cat", "/proc/self/mountinfo");
 
     /// <summary>Checks that the topology's file system is mounted on the node and can be written.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="repository">The repository. Nothing is checked if it has no mount, such as a bucket.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>RepositoryNotMounted</c>, <c>RepositoryMountDiffers</c>, <c>RepositoryReadOnly</c>, and those of
     /// <see cref="INode"/>.

@@ -21,7 +21,6 @@ internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
     /// <param name="repository">The repository's number.</param>
     /// <param name="backups">Its backup sets, as reported by info.</param>
     /// <param name="timeLimit">The time limit of one listing of a short archive.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <param name="part">The WAL to list, and the ids of the archives; null for all WAL.</param>
     /// <exception cref="DrException">
     /// <c>ListingUnreadable</c>, those of <see cref="PgBackRestErrors.From"/> and of <see cref="INode"/>.

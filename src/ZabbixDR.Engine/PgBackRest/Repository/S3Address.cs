@@ -3,7 +3,6 @@ namespace ZabbixDR.Engine.PgBackRest.Repository;
 /// <summary>Where pgBackRest connects to an object store (src/storage/s3/helper.c).</summary>
 /// <param name="UsesTls">False for an endpoint with http://, which pgBackRest accepts from 2.58 on.</param>
 /// <param name="Host">The host, as in a URL.</param>
-/// <param name="Port">The port.</param>
 internal sealed partial record S3Address(bool UsesTls, string Host, int Port)
 {
     public string Url => string.Create(CultureInfo.InvariantCulture, $"{(UsesTls ? "https" : "http")}://{this}/");

@@ -77,8 +77,6 @@ internal sealed class RestoreCommands(PgBackRestCommands commands)
     /// own lock, so that it does not block a real restore. Tablespaces and links stay within the directory, and
     /// archiving is off.
     /// </summary>
-    /// <param name="repository">The repository.</param>
-    /// <param name="set">The set.</param>
     /// <param name="target">The recovery target.</param>
     /// <param name="timeline">The timeline to follow; null for that of the set.</param>
     /// <param name="place">The scratch directory, which only the drill uses.</param>

@@ -52,8 +52,6 @@ internal sealed record WalArchive
         : this;
 
     /// <summary>The archives in a listing of <c>archive/STANZA</c>.</summary>
-    /// <param name="files">The files.</param>
-    /// <param name="segmentSize">The size of their segments.</param>
     public static IReadOnlyList<WalArchive> Of(IEnumerable<RepositoryFile> files, long segmentSize)
     {
         var archives = new List<ArchiveFiles>();

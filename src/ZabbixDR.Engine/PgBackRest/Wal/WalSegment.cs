@@ -48,7 +48,6 @@ internal readonly record struct WalSegment(int Timeline, long Number) : ICompara
     /// <summary>The number of segments whose names begin alike, and which share a folder of the archive.</summary>
     public static long InFolder(long size) => High / size;
 
-    /// <summary>Its name.</summary>
     public string Name(long size)
     {
         var perHigh = High / size;

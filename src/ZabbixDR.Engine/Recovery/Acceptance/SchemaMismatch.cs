@@ -103,7 +103,6 @@ internal sealed partial record SchemaMismatch(
         return $"the schema of {schema}, and {servers}. {effect}";
     }
 
-    /// <summary>The finding.</summary>
     public PgRecoveryFinding ToFinding() => Findings.Of("schema", Text);
 
     /// <error>The recovered data is from a different Zabbix version than the installed servers.</error>

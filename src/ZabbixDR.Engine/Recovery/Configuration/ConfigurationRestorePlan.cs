@@ -17,9 +17,7 @@ public static class ConfigurationRestorePlan
     /// <summary>
     /// Checks the archives and the nodes, and makes the plan. Refuses a restore that cannot succeed. Changes nothing.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="request">What to restore.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>ConfigurationArchiveDamaged</c>, <c>ConfigurationOfOtherDeployment</c>, <c>ConfigurationNotArchived</c>,
     /// <c>ConfigurationPathNotArchived</c>, <c>ConfigurationPathNotCovered</c>, <c>ConfigurationOwnersMissing</c>;
@@ -85,8 +83,6 @@ public static class ConfigurationRestorePlan
     }
 
     /// <summary>The procedure: all steps, in order.</summary>
-    /// <param name="topology">The topology.</param>
-    /// <param name="run">The run.</param>
     /// <param name="nodes">The nodes with their files.</param>
     /// <param name="applies">Whether to put the system's settings into effect. Otherwise the user is told how.</param>
     internal static DrPlanStep[] Steps(

@@ -34,9 +34,7 @@ public sealed record FilesToRestore(
     }
 
     /// <summary>Finds what a restore would change, seen from the nodes. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="archives">The archives, and the nodes to restore from each.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <returns>The differences, and a failure for each node or path that cannot be restored.</returns>
     /// <exception cref="DrException"><c>ConfigurationArchiveDamaged</c>, and those of opening a file.</exception>
     public async Task<ConfigurationComparisonOutcome> FindAsync(

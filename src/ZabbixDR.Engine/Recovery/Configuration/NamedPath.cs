@@ -16,7 +16,6 @@ public sealed record NamedPath(string Name, Func<string, bool> Selects)
     /// </summary>
     /// <param name="own">The archives of the deployment.</param>
     /// <param name="archives">The archives from which the nodes are restored.</param>
-    /// <param name="cancellation">Ends the search.</param>
     /// <returns>The failure; null if the path can be restored wherever it was.</returns>
     /// <exception cref="DrException">Those of <see cref="ArchiveReader"/>.</exception>
     internal async Task<DrException?> ExplainAsync(

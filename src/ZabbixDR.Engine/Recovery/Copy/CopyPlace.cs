@@ -8,7 +8,6 @@ using ZabbixDR.Engine.Runs.Locks;
 namespace ZabbixDR.Engine.Recovery.Copy;
 
 /// <summary>The node and the directory of a restore drill, or of another copy of the database.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="BinDirectory">The directory of PostgreSQL's programs.</param>
 /// <param name="DataDirectory">PostgreSQL's own data directory. A node for drills may have none.</param>
 /// <param name="Directory">The parent of the drill's own directory.</param>

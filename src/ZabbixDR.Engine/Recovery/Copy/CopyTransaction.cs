@@ -10,7 +10,6 @@ namespace ZabbixDR.Engine.Recovery.Copy;
 /// <param name="primary">The node of the primary.</param>
 /// <param name="server">The primary's connection settings.</param>
 /// <param name="timeLimit">The time limit of the whole transaction.</param>
-/// <param name="progress">Receives the progress.</param>
 internal sealed class CopyTransaction(
     IChangingNode primary, PostgresSettings server, TimeSpan timeLimit, IProgress<OperationProgress>? progress)
     : IDisposable

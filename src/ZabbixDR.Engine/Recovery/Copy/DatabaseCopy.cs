@@ -23,7 +23,6 @@ internal sealed record DatabaseCopy(
     /// <summary>Copies rows into a stream, as text.</summary>
     /// <param name="source">A table, or a query in parentheses.</param>
     /// <param name="destination">The stream.</param>
-    /// <param name="cancellation">Ends it.</param>
     public Task ReadAsync(string source, Stream destination, CancellationToken cancellation)
     {
         var psql = Script("the query that reads the rows of the copy", $"COPY {source} TO STDOUT;\n");

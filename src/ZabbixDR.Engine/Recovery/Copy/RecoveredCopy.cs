@@ -1,7 +1,6 @@
 namespace ZabbixDR.Engine.Recovery.Copy;
 
 /// <summary>A copy that was read at some stops.</summary>
-/// <param name="Plan">Its plan.</param>
 /// <param name="Stops">The stops whose output is complete.</param>
 /// <param name="Database">Its server, which runs only if it was promoted.</param>
 /// <param name="ReachedTime">The time of the last commit of a promoted copy.</param>

@@ -8,7 +8,6 @@ namespace ZabbixDR.Engine.Recovery.Copy;
 /// are not read, and moves forward from one commit to the next. It proves nothing about the backup, so it leaves no
 /// record of a drill, and it is always removed.
 /// </summary>
-/// <param name="Deployment">The deployment.</param>
 /// <param name="Primary">The node of the primary, whose catalog tells the tables' files.</param>
 /// <param name="Request">Where and how the copy is made.</param>
 /// <param name="Windows">The backups and their WAL.</param>

@@ -18,9 +18,7 @@ public static class EtcdRepairPlan
     /// <summary>
     /// Reads the state of the deployment and makes the plan. Refuses a repair that cannot succeed. Changes nothing.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="request">The user's request.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <returns>The plan, and the warnings for the user.</returns>
     /// <exception cref="DrException">
     /// <c>EtcdStateUnknown</c>, <c>EtcdHasQuorum</c>, <c>EtcdHasLeader</c>, <c>EtcdSurvivorUnclear</c>,
@@ -98,8 +96,6 @@ public static class EtcdRepairPlan
     }
 
     /// <summary>The procedure: all steps, in order.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="run">The run.</param>
     /// <param name="repair">The cluster and its survivor.</param>
     /// <param name="returning">The members that come back.</param>
     internal static IReadOnlyList<DrPlanStep> Steps(

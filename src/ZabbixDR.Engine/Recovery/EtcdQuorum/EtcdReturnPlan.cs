@@ -68,8 +68,6 @@ internal static class EtcdReturnPlan
         [.. hosts.IntersectBy(state.Etcd.LeftOut.Select(member => member.Name), host => host.Name)];
 
     /// <summary>The procedure: all steps, in order.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="run">The run.</param>
     /// <param name="healthy">The members that have the quorum.</param>
     /// <param name="cluster">Their part of ETCD_INITIAL_CLUSTER.</param>
     /// <param name="returning">The members that come back.</param>

@@ -15,9 +15,7 @@ public static class EtcdFreshPlan
     /// <summary>
     /// Reads the state of the deployment and makes the plan. Refuses a run that cannot succeed. Changes nothing.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="request">The user's request. Without a snapshot, the newest one is used.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>EtcdServesOthers</c>, <c>EtcdKeysUnknown</c>, <c>FreshNeedsSnapshot</c>, <c>SnapshotUsersOld</c>,
     /// <c>FreshNeedsPassword</c>, <c>FreshNeedsRoot</c>, <c>FreshNeedsPatroni</c>, <c>PatroniConfigurationUnknown</c>,
@@ -103,8 +101,6 @@ public static class EtcdFreshPlan
     }
 
     /// <summary>The procedure: all steps, in order.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="run">The run.</param>
     /// <param name="seed">The first data of the cluster.</param>
     /// <param name="members">The members. The first data is made on the first of them.</param>
     /// <param name="patronis">All servers.</param>

@@ -8,7 +8,6 @@ namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 /// <summary>What the question and the progress say of a run that replaces etcd's data.</summary>
 internal static class EtcdOutline
 {
-    /// <param name="plan">The plan.</param>
     /// <param name="preparation">The name of the phase that makes the new data.</param>
     /// <param name="loses">What the new data lacks.</param>
     public static PlanOutline Of(DrPlan plan, string preparation, string loses) => new(

@@ -6,7 +6,6 @@ namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 
 /// <summary>What the restore of a snapshot needs to know beyond the state.</summary>
 /// <param name="File">The snapshot.</param>
-/// <param name="Content">Its content.</param>
 /// <param name="Members">The settings and tools of all members.</param>
 /// <param name="Patronis">The units of all servers; none if the topology has no Patroni.</param>
 internal sealed record EtcdRestoreFacts(

@@ -26,9 +26,7 @@ public static class EtcdRestorePlan
     /// <summary>
     /// Reads the state of the deployment and makes the plan. Refuses a restore that cannot succeed. Changes nothing.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="request">The user's request.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>SnapshotNotRestorable</c>, <c>SnapshotOfAnotherCluster</c>, <c>SnapshotWithoutAuth</c>,
     /// <c>SnapshotOfNewerEtcd</c>, <c>SnapshotWithoutUser</c>, <c>EtcdRefusesUs</c>, <c>EtcdPermissionDenied</c>,
@@ -122,8 +120,6 @@ public static class EtcdRestorePlan
     }
 
     /// <summary>The procedure: all steps, in order.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="run">The run.</param>
     /// <param name="file">The snapshot.</param>
     /// <param name="content">The content of the snapshot.</param>
     /// <param name="members">The members of etcd.</param>

@@ -45,12 +45,10 @@ internal sealed record FreshSeed(
     };
 
     /// <summary>Finds the first data.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="healthy">A healthy member; null if there is none.</param>
     /// <param name="file">The snapshot; null if there is none.</param>
     /// <param name="content">The content of the snapshot; null if there is none.</param>
     /// <param name="first">The server that will be the primary.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>PatroniConfigurationUnknown</c>, <c>FreshNeedsPassword</c>, <c>FreshNeedsRoot</c>.
     /// </exception>

@@ -12,12 +12,9 @@ internal static class MembersToRestore
     private const string Bump = "--bump-revision";
 
     /// <summary>Reads the state of all members.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="size">
     /// The space that is needed beside each member's data, in bytes, without its first WAL segment.
     /// </param>
-    /// <param name="run">The run.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>EtcdMembersDiffer</c>, <c>EtcdToolMissing</c>, <c>EtcdRoomMissing</c>, <c>EtcdDataIsMountPoint</c>, and those
     /// of reading how a member is started.

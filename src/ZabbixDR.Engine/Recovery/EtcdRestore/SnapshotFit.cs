@@ -14,7 +14,6 @@ internal static class SnapshotFit
     /// <summary>
     /// Throws if the snapshot is of another deployment, or if the topology's login does not work with it.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="snapshot">The snapshot. Its pages are valid.</param>
     /// <param name="patronis">The state of the PostgreSQL servers.</param>
     /// <param name="accepted">The risks that the operator accepts.</param>

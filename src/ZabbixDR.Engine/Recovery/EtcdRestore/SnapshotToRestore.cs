@@ -19,7 +19,6 @@ internal sealed record SnapshotToRestore(string Path, long Size, string Sha256, 
     /// <summary>Checks a whole snapshot file.</summary>
     /// <param name="path">The file on this machine.</param>
     /// <param name="force">True to accept a file without a checksum.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException"><c>SnapshotNotRestorable</c>.</exception>
     public static async Task<(SnapshotToRestore File, EtcdSnapshotCheck Content)> CheckAsync(
         string path, bool force, CancellationToken cancellation)

@@ -66,9 +66,7 @@ public static class ClusterRestorePlan
     /// <summary>
     /// Checks the hosts and the repository, and makes the plan. Refuses a rebuild that cannot succeed. Changes nothing.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="request">The user's request.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>HostsNotPrepared</c>, <c>DeploymentNotLost</c>, <c>LockHeld</c>, <c>RecoveryTargetUnreachable</c>,
     /// <c>RecoveryPathAmbiguous</c>, <c>DataDirectoryUnfit</c>, <c>DataRoomMissing</c>, <c>EtcdConfigIncomplete</c>,

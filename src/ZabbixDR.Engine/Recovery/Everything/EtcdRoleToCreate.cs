@@ -5,7 +5,6 @@ using ZabbixDR.Engine.Etcd;
 namespace ZabbixDR.Engine.Recovery.Everything;
 
 /// <summary>A role of Patroni's user in etcd.</summary>
-/// <param name="Name">Its name.</param>
 /// <param name="Grants">Its permissions, as <see cref="EtcdGrants"/> writes them.</param>
 internal sealed partial record EtcdRoleToCreate(string Name, string Grants)
 {
@@ -21,7 +20,6 @@ internal sealed partial record EtcdRoleToCreate(string Name, string Grants)
         return roles.Count == 0 ? null : roles;
     }
 
-    /// <summary>Its permissions.</summary>
     public IEnumerable<Permission> Permissions() => Grant().Matches(Grants).Select(grant => new Permission
     {
         PermType = Enum.Parse<Permission.Types.Type>(grant.Groups[1].Value, ignoreCase: true),

@@ -21,9 +21,7 @@ public static class HostFilesPlan
     /// Checks the archives and the hosts, and makes the plan. Refuses if anything of the deployment still works.
     /// Changes nothing.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="request">The user's request.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <returns>The plan. It has no steps if all files are in place.</returns>
     /// <exception cref="DrException">
     /// <c>HostsNotPrepared</c>, <c>DeploymentNotLost</c>, <c>LockHeld</c>, <c>ConfigurationArchiveDamaged</c>,

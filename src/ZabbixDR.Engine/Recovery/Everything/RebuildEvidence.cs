@@ -45,9 +45,7 @@ internal sealed record RebuildEvidence(IReadOnlyList<string> Archives, IReadOnly
     }
 
     /// <summary>Chooses and reads the archives as Restore-DrSite and Restore-DrCluster do. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="lost">The nodes that are assumed to be lost. With all of them, etcd is founded again.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// Those of <see cref="ArchivesToRestore"/>, <see cref="EtcdMemberConfig"/> and <see cref="ClusterRestorePlan"/>.
     /// </exception>

@@ -13,10 +13,7 @@ namespace ZabbixDR.Engine.Recovery.Failover;
 public static class AssumedFailover
 {
     /// <summary>Makes the plan, and tries its prerequisites. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="state">Its state.</param>
     /// <param name="lost">The site or node that is assumed to be lost.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>SiteHasNoServer</c>, <c>SurvivorUnfit</c>, and those of <see cref="QuorumToRepair"/>: the failover would not
     /// be possible, not even with -Force.

@@ -27,9 +27,7 @@ public static class FailoverPlan
     /// <summary>
     /// Reads the state of the deployment and makes the plan. Refuses a failover that cannot succeed. Changes nothing.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="request">The user's request.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <returns>The plan, and the warnings for the user.</returns>
     /// <exception cref="DrException">
     /// <c>SiteUnknown</c>, <c>SiteHasNoServer</c>, <c>SiteNotLost</c>, <c>SiteStillAnswers</c>,

@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Observation;
 namespace ZabbixDR.Engine.Recovery.Failover;
 
 /// <summary>A PostgreSQL server after the loss of a site.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="Member">Its name in Patroni.</param>
 internal sealed record SurvivingServer(INode Node, string Member)
 {

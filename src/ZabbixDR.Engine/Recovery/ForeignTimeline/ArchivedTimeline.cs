@@ -6,7 +6,6 @@ using ZabbixDR.Engine.PgBackRest.Wal;
 namespace ZabbixDR.Engine.Recovery.ForeignTimeline;
 
 /// <summary>A timeline in the archive of a repository.</summary>
-/// <param name="Number">Its number.</param>
 /// <param name="Repository">The repository's number.</param>
 /// <param name="Archive">The archive's folder in the repository.</param>
 internal sealed record ArchivedTimeline(int Number, int Repository, string Archive)

@@ -18,9 +18,7 @@ public static class ForeignTimelinePlan
     private const string Tried = "Looking for divergent timelines";
 
     /// <summary>Reads the archives and makes the plan. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="request">The user's request.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>ForeignTimelineMissing</c>, <c>TimelineUnknown</c>, <c>TimelineInUse</c>, <c>PrimariesDisagree</c>,
     /// <c>TimelineNotProvenForeign</c>, <c>ArchiveOfAnotherDatabase</c>, <c>EtcdSplit</c>, <c>ServerReplaced</c>, and

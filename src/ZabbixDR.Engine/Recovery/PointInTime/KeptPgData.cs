@@ -27,9 +27,7 @@ public static class KeptPgData
         """;
 
     /// <summary>Lists the kept data directories, by node and from the oldest to the newest.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="nodes">The nodes to search. Nodes without PostgreSQL are skipped.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <returns>The directories, and the errors of nodes and journals that could not be read.</returns>
     /// <exception cref="DrException"><c>SectionMissing</c>.</exception>
     public static async Task<(IReadOnlyList<PgKeptData> Kept, IReadOnlyList<DrException> Failures)> ListAsync(
@@ -85,10 +83,7 @@ public static class KeptPgData
     }
 
     /// <summary>Removes a kept data directory that <see cref="RequireRemovable"/> accepts.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="data">The directory, as <see cref="ListAsync"/> returns it.</param>
-    /// <param name="permit">The user's confirmation.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>KeptDataInUse</c>, <c>RunHoldsNode</c>, and those of <see cref="INode"/>.
     /// </exception>
@@ -109,8 +104,6 @@ public static class KeptPgData
     }
 
     /// <summary>The error for a path where no recovery kept data.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="path">The path.</param>
     /// <error>No recovery retained a data directory at this path.</error>
     public static DrException KeptDataUnknown(string node, string path) => DrException.Of(
         DrErrorKind.NotFound,

@@ -4,7 +4,6 @@ namespace ZabbixDR.Engine.Recovery.PointInTime;
 
 /// <summary>A recovery that has paused at its target, and that can continue to a later one.</summary>
 /// <param name="server">The server on the recovered data.</param>
-/// <param name="node">Its node.</param>
 /// <param name="request">The request, with the set that was chosen.</param>
 internal sealed class PausedRecovery(StandaloneServer server, IChangingNode node, PointInTimeRequest request)
 {
@@ -34,10 +33,8 @@ internal sealed class PausedRecovery(StandaloneServer server, IChangingNode node
     /// <summary>
     /// Sets a later target, and stops the server. Its next start recovers to that target, also after a reboot.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="from">The present target.</param>
     /// <param name="typed">The later time, as the user typed it.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>TargetNotLater</c>, and those of <see cref="TargetTime"/> and <see cref="RecoveryJudge"/>.
     /// </exception>

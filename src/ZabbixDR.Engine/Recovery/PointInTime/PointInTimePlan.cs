@@ -31,9 +31,7 @@ public static class PointInTimePlan
     /// <summary>
     /// Reads the state of the deployment and makes the plan. Refuses a recovery that cannot succeed. Changes nothing.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="request">The user's request.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>RecoveryTargetUnreachable</c>, <c>RecoveryPathAmbiguous</c>, <c>TargetInFuture</c>, <c>OtherDatabase</c>,
     /// <c>PrimaryUnknown</c>, <c>SeveralServersWrite</c>, <c>ClusterPaused</c>, <c>NotAServer</c>,

@@ -9,8 +9,6 @@ namespace ZabbixDR.Engine.Recovery.PointInTime;
 internal static class PointInTimeResult
 {
     /// <summary>Makes the result.</summary>
-    /// <param name="request">The request.</param>
-    /// <param name="plan">The plan.</param>
     /// <param name="run">The run of the plan, which has succeeded.</param>
     public static PgPointInTimeRestore Of(PointInTimeRequest request, DrPlan plan, DrRun run)
     {

@@ -44,12 +44,10 @@ public sealed class RestoreHistory
     };
 
     /// <summary>Verifies that history can be carried from a directory. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="data">The directory, as <see cref="KeptPgData.ListAsync"/> returns it.</param>
     /// <param name="after">The time of the earliest value; null for a day before the recovery's target.</param>
     /// <param name="excluded">Patterns of the items to leave out, as /HOST/KEY.</param>
     /// <param name="mayRestart">Whether the active Zabbix server is restarted.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">Those of <see cref="HistoryErrors"/>, and <c>RunHoldsNode</c>.</exception>
     public static async Task<RestoreHistory> PrepareAsync(
         DeploymentSession deployment, PgKeptData data, DateTimeOffset? after, IReadOnlyList<string> excluded,
@@ -80,8 +78,6 @@ public sealed class RestoreHistory
     }
 
     /// <summary>Carries the history. A recovery run that begins meanwhile is refused.</summary>
-    /// <param name="permit">The user's confirmation.</param>
-    /// <param name="messages">Receives the progress and warnings.</param>
     /// <param name="cancellation">Ends it. What was carried stays.</param>
     /// <exception cref="DrException">Those of <see cref="HistoryErrors"/> and <see cref="INode"/>.</exception>
     public Task<ZabbixHistoryRestore> RunAsync(

@@ -32,9 +32,7 @@ public static class SiteRestorePlan
     /// Checks the hosts and what is left of the deployment, and makes the plan. Refuses a rebuild that cannot succeed.
     /// Changes nothing.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="request">The user's request.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>HostsNotPrepared</c>, <c>NothingToRebuild</c>, <c>EtcdHasNoHealthyMember</c>, <c>EtcdRemovalCostsQuorum</c>,
     /// <c>EtcdConfigUnsupported</c>, <c>NoPrimary</c>, <c>ConfigurationArchiveDamaged</c>,

@@ -26,11 +26,8 @@ internal sealed partial record SurvivingHost(INode Node, HostMove Move)
     /// <summary>The edited files whose new addresses Patroni takes only at its next start.</summary>
     public IReadOnlyList<string> ReadAtNextStart { get; init; } = [];
 
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="node">The node.</param>
     /// <param name="archived">The node in an archive, which has its other files; null if there is none.</param>
     /// <param name="change">The addresses.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">Those of <see cref="INode"/> and <see cref="ArchiveReader"/>.</exception>
     public static async Task<SurvivingHost> ReadAsync(
         DeploymentSession deployment, INode node, ArchivedNode? archived, AddressChange change,

@@ -17,9 +17,7 @@ public static class SwitchbackPlan
     internal const StateParts Parts = StateParts.Etcd | StateParts.ServerRoles;
 
     /// <summary>Checks that the site can take over without the loss of a commit, and makes the plan.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="request">The user's request.</param>
-    /// <param name="cancellation">Cancels the check.</param>
     /// <exception cref="DrException">
     /// <c>SiteUnknown</c>, <c>SiteNotSynchronous</c>, <c>StandbyBehind</c>, <c>ArchivingFails</c>, <c>LockHeld</c>
     /// while a backup runs, <c>EtcdSplit</c>, and those of <see cref="SwitchPatroniOver"/>.

@@ -87,8 +87,6 @@ public sealed class RestoreTable
     }
 
     /// <summary>Restores the table.</summary>
-    /// <param name="permit">The user's confirmation.</param>
-    /// <param name="progress">Receives the progress.</param>
     /// <param name="messages">Receives a warning for each foreign key that could not be restored.</param>
     /// <param name="cancellation">Ends it. The copy is removed, and production is not changed.</param>
     /// <exception cref="DrException">

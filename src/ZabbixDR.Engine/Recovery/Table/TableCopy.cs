@@ -23,9 +23,7 @@ internal sealed record TableCopy(DatabaseCopy Copy, TableRequest Request)
     }
 
     /// <summary>Returns the statements that make the tables without their rows.</summary>
-    /// <param name="tables">The tables.</param>
     /// <param name="section">pre-data: tables, owners and grants. post-data: indexes and triggers.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public async Task<string> DumpAsync(IEnumerable<string> tables, string section, CancellationToken cancellation)
     {
         var server = Copy.Server;

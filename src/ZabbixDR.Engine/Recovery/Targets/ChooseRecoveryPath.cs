@@ -5,7 +5,6 @@ namespace ZabbixDR.Engine.Recovery.Targets;
 
 /// <summary>Chooses the backup set and the timeline of a recovery, by the kind of its target.</summary>
 /// <param name="windows">The recovery windows.</param>
-/// <param name="search">The search.</param>
 /// <param name="archiving">
 /// The primary, if it archives its remaining WAL before the recovery starts; null if only the WAL that is already
 /// archived counts.

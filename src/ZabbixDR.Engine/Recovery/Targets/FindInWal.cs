@@ -3,8 +3,6 @@ using ZabbixDR.Engine.PgBackRest.Wal;
 namespace ZabbixDR.Engine.Recovery.Targets;
 
 /// <summary>Searches the archived WAL for the commit of a transaction, or for a restore point.</summary>
-/// <param name="deployment">The deployment.</param>
-/// <param name="search">The search.</param>
 /// <param name="windows">The recovery windows.</param>
 internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch search, RecoveryWindows windows)
 {
@@ -27,7 +25,6 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
     /// about 2 s for 16 MiB. If the position of the commit is known, it reads only that segment.
     /// </summary>
     /// <param name="path">The windows that may be used.</param>
-    /// <param name="cancellation">Cancels the search.</param>
     /// <returns>The verdict; null if the target is not in the WAL.</returns>
     /// <exception cref="DrException">A segment could not be read.</exception>
     public async Task<RecoveryVerdict?> RunAsync(ChooseRecoveryPath path, CancellationToken cancellation)

@@ -10,7 +10,6 @@ namespace ZabbixDR.Engine.Recovery.Targets;
 /// Reads the commits and aborts in a segment, by the repository's number and the segment's name.
 /// </param>
 /// <param name="next">The next transaction ID of the primary; null if it is unknown.</param>
-/// <param name="now">The current time.</param>
 internal sealed class FindRecoveryLoss(
     RecoveryWindows windows, ReadCommits commits, uint? next, DateTimeOffset now)
 {

@@ -15,7 +15,6 @@ internal sealed record LaterTimeline(int Number, DateTimeOffset? Until, int Inst
         + (Until is { } time ? $", which was archived until {TargetTime.Text(time)}" : "");
 
     /// <summary>Finds such a timeline; null if there is none.</summary>
-    /// <param name="archive">The archive.</param>
     /// <param name="record">The history that its repository has in service; null if it has no record.</param>
     /// <param name="cluster">What the servers say.</param>
     /// <param name="chosen">The timeline that the recovery would follow.</param>

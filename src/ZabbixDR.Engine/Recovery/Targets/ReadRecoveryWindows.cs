@@ -19,10 +19,8 @@ public static class ReadRecoveryWindows
     internal static readonly TimeSpan SegmentTimeLimit = TimeSpan.FromMinutes(5);
 
     /// <summary>Reads the windows. Damaged backup sets do not count.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="repository">The number of one repository; null for all.</param>
     /// <param name="timeLimit">The time limit for each repository listing.</param>
-    /// <param name="cancellation">Cancels the reading.</param>
     /// <exception cref="DrException"><c>SectionMissing</c>, and those of <see cref="ReadBackups"/>.</exception>
     public static Task<RecoveryWindows> RunAsync(
         DeploymentSession deployment, int? repository, TimeSpan timeLimit, CancellationToken cancellation) =>

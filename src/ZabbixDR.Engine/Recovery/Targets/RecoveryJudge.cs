@@ -15,13 +15,11 @@ public static class RecoveryJudge
     /// Decides whether the cluster can be recovered to a target now, from the archived WAL. A real recovery is judged
     /// in the same way right before the service is stopped.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="target">
     /// The target; <see cref="RecoveryTarget.Latest"/> means everything that was committed.
     /// </param>
     /// <param name="source">The backup set, repository and timeline to use; null where any will do.</param>
     /// <param name="timeLimit">The time limit for each repository listing.</param>
-    /// <param name="cancellation">Cancels the check.</param>
     /// <returns>
     /// The verdict, with the reason and a remedy if the target is unreachable. And the repositories that were not read.
     /// </returns>
@@ -45,12 +43,9 @@ public static class RecoveryJudge
     /// <summary>
     /// Decides the same from windows that were already read, so that several targets need only one reading.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="target">The target.</param>
     /// <param name="windows">The recovery windows, from <see cref="ReadRecoveryWindows"/>.</param>
     /// <param name="set">The backup set to restore; null for the last one that reaches the target.</param>
     /// <param name="timeline">The timeline to follow; null for the cluster's current one.</param>
-    /// <param name="cancellation">Cancels the check.</param>
     /// <exception cref="DrException">Archived WAL that the answer depends on could not be read.</exception>
     public static async Task<PgRecoveryTarget> RunAsync(
         DeploymentSession deployment, RecoveryTarget target, RecoveryWindows windows, string? set, int? timeline,
@@ -72,13 +67,10 @@ public static class RecoveryJudge
     }
 
     /// <summary>Returns the path, or throws if there is none.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="search">The search.</param>
     /// <param name="isArchiving">
     /// Whether the primary, if there is one, archives its remaining WAL before the recovery starts. If false, only the
     /// WAL that is already archived counts.
     /// </param>
-    /// <param name="cancellation">Cancels the check.</param>
     /// <exception cref="DrException">
     /// <c>RecoveryTargetUnreachable</c>, <c>RecoveryPathAmbiguous</c>, and those of <see cref="ReadRecoveryWindows"/>.
     /// </exception>

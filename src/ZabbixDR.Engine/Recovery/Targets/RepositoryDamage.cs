@@ -31,10 +31,7 @@ internal sealed partial record RepositoryDamage(string Finding, PgBackRestBackup
     }
 
     /// <summary>Reads all repositories again. Returns null if the failure is not of a repository.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="failed">The search, with the set and the repository that have failed.</param>
-    /// <param name="failure">The failure.</param>
-    /// <param name="cancellation">Ends the reading.</param>
     public static async Task<RepositoryDamage?> FindAsync(
         DeploymentSession deployment, RecoverySearch failed, DrException failure, CancellationToken cancellation)
     {

@@ -5,7 +5,6 @@ using ZabbixDR.Engine.PgBackRest.Wal;
 namespace ZabbixDR.Engine.Recovery.Targets;
 
 /// <summary>Reads archived segments. archive-get does not compare a segment with the checksum in its name.</summary>
-/// <param name="deployment">The deployment.</param>
 /// <param name="node">The node that reads.</param>
 /// <param name="repository">The repository's number.</param>
 /// <param name="data">A data directory of the database there; null for the configured one.</param>

@@ -72,7 +72,6 @@ internal static class HostErrors
             remedy);
     }
 
-    /// <param name="primary">The primary.</param>
     /// <param name="host">The name that was asked for.</param>
     /// <param name="taken">The name of the host that exists.</param>
     /// <param name="isBack">Whether that is the deleted host itself.</param>

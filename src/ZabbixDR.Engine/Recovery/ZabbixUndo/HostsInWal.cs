@@ -3,9 +3,7 @@ using ZabbixDR.Engine.Recovery.Targets.Transactions;
 namespace ZabbixDR.Engine.Recovery.ZabbixUndo;
 
 /// <summary>Finds in the archived WAL the transactions that Zabbix's audit log does not name.</summary>
-/// <param name="deployment">The deployment.</param>
 /// <param name="schema">The name of Zabbix's schema.</param>
-/// <param name="progress">Receives the progress.</param>
 /// <param name="messages">Receives a warning if the newest WAL is not archived.</param>
 internal sealed class HostsInWal(
     DeploymentSession deployment, string schema, IProgress<OperationProgress>? progress,
@@ -21,7 +19,6 @@ internal sealed class HostsInWal(
     /// </summary>
     /// <param name="since">The earliest time; null for a day ago.</param>
     /// <param name="choose">Chooses among the unlinkings of a period; null to go on with the period before it.</param>
-    /// <param name="cancellation">Ends the search.</param>
     public async Task<PgWalTransaction?> FindUnlinkingAsync(
         DateTimeOffset? since, Func<List<PgWalTransaction>, Task<PgWalTransaction?>> choose,
         CancellationToken cancellation)

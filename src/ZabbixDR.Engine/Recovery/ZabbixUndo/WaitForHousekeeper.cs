@@ -9,12 +9,10 @@ internal static class WaitForHousekeeper
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
 
     /// <summary>Waits. A server that does not answer is not waited for.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="includesExpiry">
     /// Whether to wait while it deletes expired values too. It reads all storage periods at the beginning.
     /// </param>
     /// <param name="progress">Is told of the wait.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public static async Task RunAsync(
         DeploymentSession deployment, bool includesExpiry, IProgress<OperationProgress>? progress,
         CancellationToken cancellation)

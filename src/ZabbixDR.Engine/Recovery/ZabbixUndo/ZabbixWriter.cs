@@ -7,9 +7,7 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Recovery.ZabbixUndo;
 
 /// <summary>Writes rows from a copy of the database to Zabbix's tables on the primary, while Zabbix runs.</summary>
-/// <param name="Deployment">The deployment.</param>
 /// <param name="Primary">The node of the primary.</param>
-/// <param name="Timeline">Its timeline.</param>
 /// <param name="Lsn">Its position in the WAL when it was found.</param>
 /// <param name="Schema">Zabbix's schema there.</param>
 internal sealed record ZabbixWriter(

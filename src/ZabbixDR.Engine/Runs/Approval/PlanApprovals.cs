@@ -28,7 +28,6 @@ public static class PlanApprovals
     }
 
     /// <summary>Signs a plan, and adds the approval to its file if the allowed signers file has the key.</summary>
-    /// <param name="topology">The topology.</param>
     /// <param name="saved">The plan.</param>
     /// <param name="keyFile">The private key, or the public key if an agent has the private one.</param>
     /// <param name="principal">The approver; null for the one that the allowed signers file has for the key.</param>

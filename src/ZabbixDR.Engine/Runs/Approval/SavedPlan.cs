@@ -21,7 +21,6 @@ public sealed class SavedPlan
     /// <summary>The absolute path of the file.</summary>
     public string Path { get; }
 
-    /// <summary>The plan.</summary>
     public DrPlan Plan { get; }
 
     internal bool IsJson { get; }
@@ -32,7 +31,6 @@ public sealed class SavedPlan
     /// <summary>The approvals, oldest first. They are not verified yet.</summary>
     internal IReadOnlyList<PlanApproval> Approvals { get; }
 
-    /// <param name="path">The file.</param>
     /// <param name="readOlder">Reads a plan in an older format than JSON, and returns null for any other.</param>
     internal static SavedPlan Read(string path, Func<byte[], DrPlan?> readOlder) =>
         PlanFile.Read(path, file => new SavedPlan(path, file, readOlder));

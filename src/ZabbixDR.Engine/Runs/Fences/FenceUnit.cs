@@ -20,7 +20,6 @@ internal sealed record FenceUnit : NodeStep
     public required string Run { get; init; }
     public required string Reason { get; init; }
 
-    /// <param name="node">The node.</param>
     /// <param name="unit">The service.</param>
     /// <param name="run">The run's id.</param>
     /// <param name="why">The reason for this step in the plan.</param>

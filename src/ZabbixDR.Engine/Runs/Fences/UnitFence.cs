@@ -120,11 +120,9 @@ internal static class UnitFence
     }
 
     /// <summary>Sets the fence, and makes systemd load it.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="unit">The service.</param>
     /// <param name="run">The run's id.</param>
     /// <param name="why">The reason, for a person who finds the file. It must be one line.</param>
-    /// <param name="cancellation">Cancels the command.</param>
     public static Task SetAsync(IChangingNode node, string unit, string run, string why, CancellationToken cancellation)
     {
         var path = PathFor(unit);

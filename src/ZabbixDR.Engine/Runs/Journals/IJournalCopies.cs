@@ -8,9 +8,7 @@ internal interface IJournalCopies
     /// machine. The line that a step is done reaches the nodes only together with the next line. A resume without it
     /// checks the step again, and finds it done.
     /// </summary>
-    /// <param name="line">The line.</param>
     /// <param name="node">The step's node; null for a line without a node.</param>
-    /// <param name="cancellation">Cancels the writing.</param>
     /// <exception cref="DrException">
     /// <c>JournalUnwritable</c>: the step that the line announces must not begin.
     /// </exception>

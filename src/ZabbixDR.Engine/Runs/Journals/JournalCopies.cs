@@ -19,7 +19,6 @@ internal sealed class JournalCopies : IJournalCopies, IDisposable
     private IDisposable? _held;
 
     /// <summary>Opens a journal.</summary>
-    /// <param name="nodes">The nodes.</param>
     /// <param name="here">The journals of this machine.</param>
     /// <param name="earlier">The existing lines.</param>
     /// <param name="messages">Receives a warning for each copy that could not be written.</param>

@@ -31,7 +31,6 @@ internal sealed record JournalLine
     /// <summary>The time in UTC, by the clock of the operator's machine.</summary>
     public required DateTimeOffset At { get; init; }
 
-    /// <summary>The event.</summary>
     public required JournalEvent Event { get; init; }
 
     /// <summary>The operator: user and host.</summary>

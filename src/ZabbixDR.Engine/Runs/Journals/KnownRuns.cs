@@ -10,9 +10,7 @@ public static class KnownRuns
     /// Lists the deployment's runs one by one, newest first, from the journals on this machine and on all nodes that
     /// answer. An error comes as soon as it is known, because a reader may stop after the first run.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="choose">Chooses among the ids of all runs, and reports each id that it does not find.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <returns>Each item is either a run, or the error of a node, a journal or an id.</returns>
     public static async IAsyncEnumerable<(DrRun? Run, DrException? Failure)> ListAsync(
         DeploymentSession deployment, Func<IReadOnlyList<string>, Action<string>, IEnumerable<string>> choose,
@@ -57,7 +55,6 @@ public static class KnownRuns
     /// <summary>
     /// The readable runs of any deployment in this user's journals, newest first. Each is read when it is reached.
     /// </summary>
-    /// <param name="journals">The journals.</param>
     /// <param name="isWanted">Chooses by the outline, which has no steps.</param>
     internal static IEnumerable<RunHistory> ReadHere(ILineFiles journals, Func<RunHistory, bool> isWanted)
     {
@@ -68,8 +65,6 @@ public static class KnownRuns
     }
 
     /// <summary>Reads some of the deployment's runs, as <see cref="RunCatalog.ReadAsync"/> does.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <param name="nodes">The nodes to ask. Default: all.</param>
     /// <param name="choose">Chooses among <see cref="RunCatalog.Outlines"/>. Default: all.</param>
     /// <returns>The runs, and the errors of nodes and journals that could not be read.</returns>

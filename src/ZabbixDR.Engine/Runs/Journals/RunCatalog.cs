@@ -41,7 +41,6 @@ internal sealed class RunCatalog
     /// <param name="here">The journals of this machine.</param>
     /// <param name="deployment">The deployment; null for the runs of any.</param>
     /// <param name="nodes">The nodes to ask.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     public static async Task<RunCatalog> OpenAsync(
         ILineFiles here, DeploymentIdentity? deployment, IEnumerable<INode> nodes, CancellationToken cancellation)
     {

@@ -7,9 +7,7 @@ internal static class KeptDirectories
     // timeline, and the restored data of a run that was given up without an undo.
     private static readonly string[] s_marks = [".before-", ".undone-", ".foreign-", ".new-"];
 
-    /// <param name="node">The node.</param>
     /// <param name="data">The path of its data directory, without links.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     public static async Task<IReadOnlyList<(string Path, string Run)>> ListAsync(
         INode node, string data, CancellationToken cancellation)
     {

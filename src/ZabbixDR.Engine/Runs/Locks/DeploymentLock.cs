@@ -12,12 +12,8 @@ public static class DeploymentLock
         NodeLock.ReadAsync(node, cancellation);
 
     /// <summary>Removes the lock from a node, whoever holds it. The run that held it is given up.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="node">The node.</param>
-    /// <param name="permit">The user's confirmation.</param>
     /// <param name="reason">The reason, which is written to the run's journal and to the node's.</param>
     /// <param name="messages">Receives a warning if the run's journal cannot be written.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <returns>The lock that was removed; null if there was none.</returns>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<DrLock?> BreakAsync(

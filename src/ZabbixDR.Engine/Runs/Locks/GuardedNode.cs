@@ -41,7 +41,6 @@ internal abstract class GuardedNode : WrappedNode
     private readonly string _script;
     private readonly string _argument;
 
-    /// <param name="node">The node.</param>
     /// <param name="check">
     /// The check, as a script for sh: <c>$0</c> is <see cref="Folder"/>, and <c>$argument</c> is the next parameter. It
     /// exits with <see cref="Refused"/> if the command must not run.

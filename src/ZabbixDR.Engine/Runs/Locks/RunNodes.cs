@@ -49,11 +49,9 @@ internal sealed class RunNodes : IRunLock
         _nodes.Values.DistinctBy(node => (node.Definition.Address, node.Definition.SshPort));
 
     /// <summary>Connects to all nodes, and verifies their identity.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="permit">The user's confirmation of the run.</param>
     /// <param name="needed">The nodes that the plan works on. They must answer; other nodes may be missing.</param>
     /// <param name="messages">Receives a warning if the lock cannot exclude all other operators.</param>
-    /// <param name="cancellation">Cancels the connection attempts.</param>
     /// <exception cref="DrException">A needed node does not answer. Nothing was changed.</exception>
     public static Task<RunNodes> ReachAsync(
         DeploymentSession deployment, ChangePermit permit, IReadOnlySet<string> needed,

@@ -25,10 +25,8 @@ internal sealed class SharedHold : IAsyncDisposable
     }
 
     /// <summary>Takes the lock.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="permit">The work that needs the lock.</param>
     /// <param name="limit">The maximum time that the lock is held.</param>
-    /// <param name="cancellation">Cancels the attempt.</param>
     /// <exception cref="DrException"><c>RunHoldsNode</c>, and those of <see cref="INode"/>.</exception>
     public static async Task<SharedHold> TakeAsync(
         IChangingNode node, ChangePermit permit, TimeSpan limit, CancellationToken cancellation)

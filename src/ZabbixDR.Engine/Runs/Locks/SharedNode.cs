@@ -29,8 +29,6 @@ internal sealed class SharedNode : GuardedNode
     }
 
     /// <summary>Wraps a node, and creates the lock file if no run has created it before.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <param name="cmdlet">The cmdlet that does the work, if it is a repair that a run may advise.</param>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<SharedNode> OfAsync(
@@ -49,9 +47,7 @@ internal sealed class SharedNode : GuardedNode
     /// <summary>
     /// Throws if a run holds the node now, so that the user is not asked in vain. Each command checks it again.
     /// </summary>
-    /// <param name="node">The node.</param>
     /// <param name="title">The planned work, for the error message.</param>
-    /// <param name="cancellation">Cancels the check.</param>
     /// <exception cref="DrException"><c>RunHoldsNode</c>, and those of <see cref="NodeFiles"/>.</exception>
     public static async Task DemandFreeAsync(INode node, string title, CancellationToken cancellation)
     {

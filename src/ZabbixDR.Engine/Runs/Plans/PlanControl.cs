@@ -9,9 +9,6 @@ public static class PlanControl
     /// Checks a saved plan: it must be for this deployment, must not have run yet, and must still match the state of
     /// the deployment. A plan of an earlier version gets the steps of this one. Changes nothing.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="plan">The plan.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <returns>The plan to run.</returns>
     /// <exception cref="DrException">
     /// <c>PlanOfAnotherDeployment</c>, <c>PlanWasRun</c>, <c>PlanDrifted</c>, and the errors of making the plan.

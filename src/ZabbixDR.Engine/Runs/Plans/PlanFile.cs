@@ -4,7 +4,6 @@ namespace ZabbixDR.Engine.Runs.Plans;
 public static class PlanFile
 {
     /// <summary>Writes a plan, and reads it back.</summary>
-    /// <param name="plan">The plan.</param>
     /// <param name="path">The absolute path of the file.</param>
     /// <param name="replace">Whether to replace an existing file.</param>
     /// <exception cref="DrException">

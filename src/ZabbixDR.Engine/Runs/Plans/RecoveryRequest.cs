@@ -15,9 +15,7 @@ public abstract record RecoveryRequest : DrPlanRequest
     internal virtual bool ChangesOnlyFiles => false;
 
     /// <summary>Checks the deployment and creates the plan. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="run">The id of the new run.</param>
-    /// <param name="cancellation">Cancels the planning.</param>
     internal abstract Task<DrPlan> PlanAsync(DeploymentSession deployment, string run, CancellationToken cancellation);
 
     /// <summary>What the question and the progress say of a plan.</summary>

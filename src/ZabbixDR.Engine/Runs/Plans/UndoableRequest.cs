@@ -7,11 +7,9 @@ namespace ZabbixDR.Engine.Runs.Plans;
 public abstract record UndoableRequest : RecoveryRequest
 {
     /// <summary>Creates the plan that undoes a run of this recovery.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="undone">The run to undo, without its work on nodes that are lost.</param>
     /// <param name="found">What runs have left on the nodes.</param>
     /// <param name="run">The id of the new run.</param>
-    /// <param name="cancellation">Cancels the planning.</param>
     internal abstract Task<DrPlan> PlanUndoAsync(
         DeploymentSession deployment,
         RunHistory undone,

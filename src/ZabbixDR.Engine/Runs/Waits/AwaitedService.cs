@@ -1,7 +1,6 @@
 namespace ZabbixDR.Engine.Runs.Waits;
 
 /// <summary>A service that must work before a wait can end.</summary>
-/// <param name="Node">Its node.</param>
 /// <param name="Role">The role that it has there; null if <see cref="Unit"/> names the service.</param>
 /// <param name="HasAlternative">Whether another service of the wait may work instead.</param>
 internal sealed record AwaitedService(string Node, NodeRole? Role, bool HasAlternative = false)

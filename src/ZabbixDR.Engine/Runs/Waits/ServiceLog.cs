@@ -104,7 +104,6 @@ internal sealed partial record ServiceLog(string Unit)
     /// <param name="node">The service's node.</param>
     /// <param name="within">How far to look back.</param>
     /// <param name="isRestarting">Whether earlier starts count: the last one may not have failed yet.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public async Task<ServiceError?> ReadErrorAsync(
         INode node, TimeSpan within, bool isRestarting, CancellationToken cancellation)
     {

@@ -25,12 +25,9 @@ public sealed class ServiceWatch
     }
 
     /// <summary>Watches a change of Patroni's members outside a run.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="what">The change, for messages.</param>
     /// <param name="nodes">The nodes of the members.</param>
     /// <param name="work">The change. It has its own time limit.</param>
-    /// <param name="messages">Receives the warnings.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>ServiceKeepsFailing</c>, and those of the change.</exception>
     public static Task<T> OfPatroniAsync<T>(
         DeploymentSession deployment,

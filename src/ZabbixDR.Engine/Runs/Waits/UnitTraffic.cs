@@ -1,7 +1,6 @@
 namespace ZabbixDR.Engine.Runs.Waits;
 
 /// <summary>Tells whether units copy or replay data, whichever program does it.</summary>
-/// <param name="node">The node.</param>
 /// <param name="prefix">The beginning of the units' names.</param>
 internal sealed class UnitTraffic(INode node, string prefix)
 {

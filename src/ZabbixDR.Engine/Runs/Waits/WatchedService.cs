@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Runs.Waits;
 
 /// <summary>Reads one service again and again during a wait: its progress, and the last error in its logs.</summary>
-/// <param name="deployment">The deployment.</param>
 /// <param name="node">The service's node.</param>
 /// <param name="role">The service's role; null if <see cref="Unit"/> names the service.</param>
 /// <param name="isAwaited">False if only its errors are of interest.</param>

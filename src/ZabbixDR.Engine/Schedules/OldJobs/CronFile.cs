@@ -1,7 +1,6 @@
 namespace ZabbixDR.Engine.Schedules.OldJobs;
 
 /// <summary>A file that cron runs: a table as in crontab(5), or a script in a folder such as /etc/cron.daily.</summary>
-/// <param name="path">Its path.</param>
 /// <param name="content">Its bytes, in any encoding.</param>
 internal sealed partial class CronFile(string path, byte[] content)
 {

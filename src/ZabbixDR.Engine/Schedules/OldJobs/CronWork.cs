@@ -3,7 +3,6 @@ using ZabbixDR.Engine.PgBackRest.Config;
 namespace ZabbixDR.Engine.Schedules.OldJobs;
 
 /// <summary>What a cron job does, with the scripts that it calls: which backups, and what else.</summary>
-/// <param name="host">Its host.</param>
 internal sealed class CronWork(CronHost host)
 {
     private const int Deepest = 4;

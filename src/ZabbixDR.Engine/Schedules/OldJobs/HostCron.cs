@@ -24,17 +24,14 @@ public sealed class HostCron
     /// <summary>The host.</summary>
     public INode Node { get; }
 
-    /// <summary>The jobs.</summary>
     public IReadOnlyList<OldCronJob> Jobs { get; private init; } = [];
 
     /// <summary>False if only the files were read that the login user may read.</summary>
     internal bool IsComplete { get; private init; }
 
     /// <summary>Reads a host.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="node">The host.</param>
     /// <param name="asRoot">Whether to read as root, where the login user may become root.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<HostCron> ReadAsync(
         DeploymentSession deployment, INode node, bool asRoot, CancellationToken cancellation)

@@ -17,7 +17,6 @@ internal static partial class ShellText
     /// The words of each command, without quotes, keywords and assignments. A redirection of output is a command of
     /// its own: &gt; and the file.
     /// </summary>
-    /// <param name="text">The text.</param>
     /// <param name="variables">The known variables. Assignments are added; unknown variables stay as they are.</param>
     public static IEnumerable<string[]> Commands(string text, Dictionary<string, string> variables)
     {

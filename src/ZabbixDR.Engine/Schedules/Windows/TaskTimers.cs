@@ -81,7 +81,6 @@ internal sealed class TaskTimers(string deployment, TaskService service) : JobTi
             : null;
 
     /// <summary>Why a job could not open a path on a share; null if it could, or if that is no share.</summary>
-    /// <param name="job">The job.</param>
     /// <param name="path">A file or directory that it needs.</param>
     /// <param name="isReplaced">Whether its task is about to be registered again, which drops its password.</param>
     public string? ShareObstacle(DrScheduledJob job, string? path, bool isReplaced) =>

@@ -11,8 +11,6 @@ internal static class TaskXml
     /// <param name="description">What it is.</param>
     /// <param name="time">When it starts, in the time zone of this machine.</param>
     /// <param name="user">The account that runs it.</param>
-    /// <param name="program">The program.</param>
-    /// <param name="arguments">Its arguments.</param>
     public static string Of(string description, CronTime time, string user, string program, string arguments) =>
         Element(
             "Task",

@@ -15,8 +15,6 @@ public abstract class ArchiveCmdlet : DeploymentCmdlet
     /// lacks something. Fetches a copy from a node.
     /// </summary>
     /// <param name="path">The path of the archive, or NODE:PATH of a copy; null for the newest ones here.</param>
-    /// <param name="nodes">The nodes.</param>
-    /// <param name="cancellation">Ends the search.</param>
     /// <param name="needsAll">False to leave out the nodes that a named archive of a script is not of.</param>
     /// <param name="before">The time after which archives are not chosen; null for none.</param>
     /// <returns>The archives with their nodes.</returns>

@@ -30,11 +30,9 @@ public abstract partial class DeploymentCmdlet
     }
 
     /// <summary>Asks for the retentions of new configuration files. False if the user declines one.</summary>
-    /// <param name="files">The files.</param>
     /// <param name="trial">What one of them has read; null for what is known before.</param>
     /// <param name="acceptsLoss">True to turn keeping off without a prompt.</param>
     /// <param name="command">The command that writes the files.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     private protected async Task<bool> SettleRetentionsAsync(
         NewConfigurations files, ConfigurationTrial? trial, bool acceptsLoss, string command,
         CancellationToken cancellation)
@@ -102,7 +100,6 @@ public abstract partial class DeploymentCmdlet
     /// <param name="change">The change. If it shortens the retention, somebody must be able to answer.</param>
     /// <param name="records">Whether to change the repository's record. That needs a node with a configuration.</param>
     /// <param name="force">True to ask nothing.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     private async Task<bool> ChangeRetentionAsync(
         RetentionChange change, bool records, bool force, CancellationToken cancellation)
     {
@@ -132,7 +129,6 @@ public abstract partial class DeploymentCmdlet
     }
 
     /// <summary>Says that a retention stays, because nobody can confirm the shorter one.</summary>
-    /// <param name="change">The change.</param>
     /// <param name="command">The command that makes it.</param>
     private void WarnOfLongerRetention(RetentionChange change, string command) => WriteWarning(
         $"Repository {change.Repository.Number} keeps its retention, because nobody can confirm a shorter one. "

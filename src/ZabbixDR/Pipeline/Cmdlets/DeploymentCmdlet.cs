@@ -51,7 +51,6 @@ public abstract partial class DeploymentCmdlet : AsyncCmdlet
         MyInvocation.BoundParameters.ContainsKey(name) ? parameter : ofTopology;
 
     /// <summary>Writes a result, and remembers its name for completion.</summary>
-    /// <param name="result">The result.</param>
     /// <param name="enumerateCollection">True to write the items of a collection one by one.</param>
     protected new void WriteObject(object? result, bool enumerateCollection = false)
     {

@@ -20,9 +20,7 @@ public abstract class RunCmdlet : ArchiveCmdlet
     /// <summary>
     /// Tries the logins and programs that a plan needs. Then shows the plan, asks, and runs it. Writes the result.
     /// </summary>
-    /// <param name="plan">The plan.</param>
     /// <param name="details">What the plan changes in files; null for nothing.</param>
-    /// <param name="cancellation">Stops the run.</param>
     /// <returns>False after a no, and with -WhatIf.</returns>
     protected async Task<bool> RunPlanAsync(DrPlan plan, string? details, CancellationToken cancellation)
     {
@@ -41,7 +39,6 @@ public abstract class RunCmdlet : ArchiveCmdlet
 
     /// <summary>Shows the remaining steps of a run, asks, and runs them. Writes the result.</summary>
     /// <param name="run">The run, and what the operator accepts.</param>
-    /// <param name="cancellation">Stops the run.</param>
     /// <returns>False after a no, and with -WhatIf.</returns>
     protected async Task<bool> ResumeRunAsync(ResumeRequest run, CancellationToken cancellation)
     {

@@ -14,7 +14,6 @@ internal static class QuestionText
     private const int PromptRows = 3;
 
     /// <summary>All of it, without the closing question.</summary>
-    /// <param name="question">The question.</param>
     /// <param name="columns">The width of the screen; <see cref="int.MaxValue"/> for a log.</param>
     public static string Whole(UserQuestion question, int columns) => string.Join(
         '\n',

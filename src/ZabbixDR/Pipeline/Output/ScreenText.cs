@@ -78,14 +78,12 @@ public static partial class ScreenText
     /// <summary>The labels of a table, underlined.</summary>
     /// <param name="host">The session's host.</param>
     /// <param name="widths">The widths: negative for a column that is aligned right, 0 for the remaining room.</param>
-    /// <param name="labels">The labels.</param>
     public static string Header(PSHost host, int[] widths, string[] labels) =>
         $"{Row(host, widths, labels)}\n{Row(host, widths, [.. labels.Select(label => new string('-', label.Length))])}";
 
     /// <summary>The last cell of a row for Format-Table. On a screen, its lines break between words.</summary>
     /// <param name="host">The session's host.</param>
     /// <param name="start">The column at which the cell begins.</param>
-    /// <param name="text">The text.</param>
     public static string Cell(PSHost host, int start, string text) =>
         Terminal.IsScreen(host) ? Terminal.Wrap(text, ColumnsOf(host) - start) : text;
 
@@ -167,7 +165,6 @@ public static partial class ScreenText
 
     /// <summary>Free text. A long line continues below its beginning, after a label, a number or an arrow.</summary>
     /// <param name="host">The session's host.</param>
-    /// <param name="text">The text.</param>
     public static string Text(PSHost host, string text) => string.Join('\n', ScreenLines.Split(text).Select(line =>
     {
         var lines = new ScreenLines(ColumnsOf(host));

@@ -1,7 +1,6 @@
 namespace ZabbixDR.Engine.Checks.Readiness.Nodes;
 
 /// <summary>The login user has the rights of a profile.</summary>
-/// <param name="profile">The profile.</param>
 internal sealed class NodeRights(DrRightsProfile profile) : NodeCheck<Fact<ObservingCommand>>
 {
     private readonly string _name = profile.ToString().ToLowerInvariant();

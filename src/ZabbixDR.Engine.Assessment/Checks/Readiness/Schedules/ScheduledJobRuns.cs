@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Schedules;
 namespace ZabbixDR.Engine.Checks.Readiness.Schedules;
 
 /// <summary>A scheduled job is installed, runs in time and does not fail.</summary>
-/// <param name="job">The job.</param>
 internal sealed class ScheduledJobRuns(DrScheduledJob job) : Check<JobStates>
 {
     private const string Expected = "installed, last run succeeded";

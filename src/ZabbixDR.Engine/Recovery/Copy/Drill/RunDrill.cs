@@ -51,9 +51,7 @@ public sealed class RunDrill
     /// Chooses the options that are not given, and verifies that the target is reachable and that a node can run the
     /// drill. Changes nothing.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="request">The options.</param>
-    /// <param name="cancellation">Cancels the preparation.</param>
     /// <exception cref="DrException">
     /// <c>RecoveryTargetUnreachable</c>, <c>DrillPlaceMissing</c>, <c>NotAPlace</c>, <c>NodeUnknown</c>,
     /// <c>SectionMissing</c>, those of <see cref="ReadRecoveryWindows"/>.
@@ -114,8 +112,6 @@ public sealed class RunDrill
     }
 
     /// <summary>Runs the drill.</summary>
-    /// <param name="permit">The user's confirmation.</param>
-    /// <param name="progress">Receives the progress.</param>
     /// <param name="messages">Receives the messages of pgBackRest.</param>
     /// <param name="cancellation">Ends the drill on the node too, and removes its files.</param>
     /// <returns>The result, also if the backup set cannot be recovered.</returns>

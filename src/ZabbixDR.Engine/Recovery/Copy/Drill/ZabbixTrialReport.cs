@@ -5,7 +5,6 @@ namespace ZabbixDR.Engine.Recovery.Copy.Drill;
 
 /// <summary>Derives the result of Zabbix's start in a drill from the output of start-zabbix.sh.</summary>
 /// <param name="script">The drill.</param>
-/// <param name="output">Its output.</param>
 /// <param name="notRun">The result if the drill has ended before this part did.</param>
 /// <checks commands="Invoke-PgRestoreDrill">
 /// <check id="drill.zabbix-start">On request, a Zabbix server starts on the copy, and stores a value.</check>

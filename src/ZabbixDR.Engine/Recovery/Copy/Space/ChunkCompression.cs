@@ -24,7 +24,6 @@ internal sealed class ChunkCompression(
     private readonly HashSet<long> _failed = [];
 
     /// <summary>Compresses the complete chunks. The values are there without that, so a failure is a warning.</summary>
-    /// <param name="table">The table.</param>
     /// <param name="written">The times of the first and the last value that was written or compared.</param>
     /// <param name="next">The earliest time of the values that follow; null if none do.</param>
     /// <param name="cancellation">Ends it. The server rolls back the chunk that it works on.</param>

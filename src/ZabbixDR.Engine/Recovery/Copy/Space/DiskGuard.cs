@@ -24,11 +24,9 @@ internal sealed class DiskGuard(
     public static QuestionPart NotCheckedYet(string rows) =>
         new("Space", $"not checked yet. If {rows} would fill a disk, the command stops");
 
-    /// <param name="deployment">The deployment.</param>
     /// <param name="primary">The node of the primary.</param>
     /// <param name="tables">The quoted names of the tables that get rows.</param>
     /// <param name="tablespaces">The tablespaces of a table that does not exist yet; empty text is the default.</param>
-    /// <param name="messages">Receives warnings and progress.</param>
     public static DiskGuard For(
         DeploymentSession deployment, INode primary, IEnumerable<string> tables, IEnumerable<string> tablespaces,
         IProgress<OperationMessage>? messages) => new(
@@ -64,7 +62,6 @@ internal sealed class DiskGuard(
 
     /// <summary>Checks before a slice, if enough was written or enough time has passed since the last check.</summary>
     /// <param name="slice">Its size if all of its values are missing.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public async Task BeforeSliceAsync(long slice, CancellationToken cancellation)
     {
         // Once more was written than estimated, any slice may be missing.
@@ -79,7 +76,6 @@ internal sealed class DiskGuard(
     /// <summary>Waits for the archiver, and stops the write if its next slice would use the reserve.</summary>
     /// <param name="slice">The bytes of the next slice.</param>
     /// <param name="rest">The bytes that are still missing, with that slice.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <returns>The bytes of values that may be written before the next check.</returns>
     /// <exception cref="DrException"><c>DiskSpaceMissing</c>, <c>ArchiverTooSlow</c>, those of the node.</exception>
     public async Task<long> CheckAsync(long slice, long rest, CancellationToken cancellation)

@@ -6,7 +6,6 @@ namespace ZabbixDR.Engine.Recovery.Copy.Space;
 /// <param name="Node">The server's node.</param>
 /// <param name="Data">Those of the tables, their partitions and their indexes.</param>
 /// <param name="Temporary">Those of temporary tables.</param>
-/// <param name="Wal">That of the WAL.</param>
 internal sealed record ServerDisks(
     string Node, IReadOnlyList<DiskSpace> Data, IReadOnlyList<DiskSpace> Temporary, DiskSpace Wal)
 {

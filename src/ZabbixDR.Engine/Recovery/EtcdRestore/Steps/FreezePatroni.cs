@@ -22,9 +22,7 @@ internal sealed record FreezePatroni : NodeStep, IAffectsHealthCheck
 
     bool IAffectsHealthCheck.AnswersAfterwards => false;
 
-    /// <param name="patroni">The Patroni.</param>
     /// <param name="first">The server that will be the primary. Its Patroni is frozen last.</param>
-    /// <param name="run">The run.</param>
     public static FreezePatroni Plan(PatroniToReplace patroni, PatroniToReplace? first, string run) => new()
     {
         Id = $"freeze-{patroni.Node.Name}",

@@ -30,9 +30,6 @@ internal sealed record RestoreBeside : UnitStep
     public required string Mark { get; init; }
     public required IReadOnlyList<string> Command { get; init; }
 
-    /// <param name="member">The member.</param>
-    /// <param name="snapshot">The snapshot.</param>
-    /// <param name="run">The run.</param>
     /// <param name="bumps">
     /// Whether to raise the revision above those that the old cluster has used since the snapshot. A client that
     /// watches from one of them then learns that it has missed changes. All members must do the same.

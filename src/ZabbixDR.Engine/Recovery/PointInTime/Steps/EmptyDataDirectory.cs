@@ -29,7 +29,6 @@ internal sealed record EmptyDataDirectory : NodeStep
     /// <summary>The target that pg_wal had before the restore made a folder of it; null if it was no link.</summary>
     public string? Wal { get; init; }
 
-    /// <param name="node">The node.</param>
     /// <param name="data">The data directory.</param>
     /// <param name="user">Its owner.</param>
     /// <param name="run">The run that left the data there.</param>

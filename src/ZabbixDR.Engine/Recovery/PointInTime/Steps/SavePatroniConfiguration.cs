@@ -21,11 +21,9 @@ internal sealed record SavePatroniConfiguration : NodeStep
 
     private string Asked => RunNodes.EtcdMember(Member);
 
-    /// <param name="node">The node.</param>
     /// <param name="member">The etcd member to read from.</param>
     /// <param name="key">The configuration's key in etcd.</param>
     /// <param name="configuration">The configuration, as it was found.</param>
-    /// <param name="run">The run.</param>
     public static SavePatroniConfiguration Plan(
         INode node, string member, string key, ConfigurationToKeep configuration, string run)
     {

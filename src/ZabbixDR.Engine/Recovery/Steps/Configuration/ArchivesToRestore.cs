@@ -16,9 +16,7 @@ internal sealed record ArchivesToRestore(
         new Dictionary<ArchiveToRestore, ConfigurationManifest>();
 
     /// <summary>Reads all archives completely before anything is restored from them.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="paths">The path of the archive for each node.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>ConfigurationNotArchived</c>, and those of <see cref="ArchiveToRestore.CheckAsync"/>.
     /// </exception>

@@ -17,9 +17,7 @@ internal sealed class FolderStreams : IAsyncDisposable
     /// <summary>Reads the whole archive, so that every file has been compared with the manifest.</summary>
     /// <param name="archive">The open archive.</param>
     /// <param name="directory">The directory whose file system holds the streams.</param>
-    /// <param name="node">The node.</param>
     /// <param name="folders">The folders with the paths to read.</param>
-    /// <param name="cancellation">Ends it.</param>
     /// <exception cref="DrException">
     /// Those of <see cref="ArchiveReader"/> and <see cref="FileErrors"/>.
     /// </exception>

@@ -6,7 +6,6 @@ using ZabbixDR.Engine.Configuration.Paths;
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 /// <summary>Files that are put into one existing folder. A missing folder comes with all that is in it.</summary>
-/// <param name="Folder">The folder.</param>
 /// <param name="Base">
 /// The folder that contains the work folder, and whose owner does the work. If the folder belongs to another account
 /// than root, it is the one above: only root can write files there that do not belong to that account.

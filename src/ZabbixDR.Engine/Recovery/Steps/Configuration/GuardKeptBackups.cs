@@ -30,7 +30,6 @@ internal sealed record GuardKeptBackups : NodeStep
 
     /// <summary>Plans the step; null if the restored retention cannot cost a set.</summary>
     /// <param name="topology">The topology, which may be as old as the archive.</param>
-    /// <param name="node">The node.</param>
     /// <param name="restored">What is known of the restored retention.</param>
     /// <param name="found">The repositories in which kept sets were found.</param>
     public static GuardKeptBackups? Plan(

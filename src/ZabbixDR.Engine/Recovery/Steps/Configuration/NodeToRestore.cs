@@ -6,7 +6,6 @@ using ZabbixDR.Engine.Configuration.References;
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 /// <summary>A node whose files are restored.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="Archive">The archive that has the files.</param>
 /// <param name="Folders">The files by folder, in the order in which they are put in place.</param>
 /// <param name="Size">The size of the files, in bytes.</param>
@@ -60,11 +59,8 @@ internal sealed record NodeToRestore(
     public IReadOnlyList<string> Paths => [.. Folders.SelectMany(folder => folder.Paths).Order(StringComparer.Ordinal)];
 
     /// <summary>Compares the files with those on the node, and checks that they can be restored there.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="node">The node.</param>
     /// <param name="archived">The node in its archive.</param>
     /// <param name="paths">The paths to restore, without control characters.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <returns>What to restore; null if the node has it already.</returns>
     /// <exception cref="DrException">
     /// <c>ConfigurationPathNotArchived</c>, <c>ConfigurationPathNotCovered</c>, <c>ConfigurationOwnersMissing</c>, and

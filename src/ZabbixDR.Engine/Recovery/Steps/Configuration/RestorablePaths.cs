@@ -17,8 +17,6 @@ internal static class RestorablePaths
     }
 
     /// <summary>Tells why a path may not be restored on a node; null if it may.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="topology">The topology.</param>
     /// <param name="archived">The node in its archive.</param>
     /// <param name="created">The folders that the restore creates, so that nobody else can write in them yet.</param>
     /// <param name="withOthers">Whether the host's other files count, which no rebuild restores.</param>

@@ -5,7 +5,6 @@ using ZabbixDR.Engine.Nodes.Units;
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 /// <summary>A service that reads restored files only at its start.</summary>
-/// <param name="Unit">Its unit.</param>
 /// <param name="Kind">What its restart needs.</param>
 internal sealed partial record ServiceToRestart(string Unit, ServiceKind Kind)
 {
@@ -52,10 +51,7 @@ internal sealed partial record ServiceToRestart(string Unit, ServiceKind Kind)
     ];
 
     /// <summary>Lists the services on a node that use the paths, and run now or start with the host.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="node">The node.</param>
     /// <param name="paths">The restored paths.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     public static async Task<IReadOnlyList<ServiceToRestart>> FindAsync(
         DeploymentSession deployment, INode node, IReadOnlyList<string> paths, CancellationToken cancellation)
     {

@@ -9,7 +9,6 @@ namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
 /// <param name="Node">The member's node.</param>
 /// <param name="Unit">etcd's unit.</param>
 /// <param name="Config">How etcd is started.</param>
-/// <param name="Run">The run.</param>
 internal sealed record MemberToRejoin(INode Node, string Unit, EtcdMemberConfig Config, string Run)
 {
     // etcd preallocates the next WAL segment (wal.go, SegmentSizeBytes: 64 MB), which needs space beside the copy.

@@ -10,10 +10,8 @@ namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
 /// <param name="Unit">etcd's unit.</param>
 /// <param name="Config">How etcd is started.</param>
 /// <param name="Tool">The restore tool: etcdutl, or etcdctl if that is not installed.</param>
-/// <param name="Run">The run.</param>
 internal sealed record MemberToRestore(INode Node, string Unit, EtcdMemberConfig Config, string Tool, string Run)
 {
-    /// <summary>The tool's version.</summary>
     public string ToolVersion { get; init; } = "";
 
     /// <summary>Whether the tool can raise the revision above all that the old cluster has used.</summary>

@@ -13,7 +13,6 @@ internal static class RetentionRisk
     /// <summary>Reads what the housekeeper would delete beyond its routine work, and the later data lacks.</summary>
     /// <param name="copy">The recovered server.</param>
     /// <param name="inUse">The server in use; null if it has stopped.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <returns>The data, and why a part of it could not be read.</returns>
     public static async Task<(IReadOnlyList<OverdueData> Data, IEnumerable<string> Unread)> ReadAsync(
         QueriedServer copy, QueriedServer? inUse, CancellationToken cancellation)

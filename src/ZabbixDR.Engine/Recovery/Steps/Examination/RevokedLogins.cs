@@ -132,7 +132,6 @@ internal sealed class RevokedLogins(ZabbixSurvey then, ZabbixSurvey now, uint? m
 }
 
 /// <summary>A user of Zabbix.</summary>
-/// <param name="Id">Its id.</param>
 /// <param name="Name">Its user name.</param>
 /// <param name="Password">A digest of its password's hash; null if it has no password of its own.</param>
 /// <param name="Role">The id of its role.</param>

@@ -26,7 +26,6 @@ internal static partial class UndoneChanges
     /// <param name="server">The connection settings.</param>
     /// <param name="reached">The last commit of the recovered data; null if it is not known.</param>
     /// <param name="kept">What it has; null if that is not known.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     public static Task<IReadOnlyList<string>> ReadAsync(
         INode primary, PostgresSettings server, DateTimeOffset? reached, ZabbixSurvey? kept,
         CancellationToken cancellation)

@@ -1,8 +1,6 @@
 namespace ZabbixDR.Engine.Recovery.Steps.Examination;
 
 /// <summary>An object of Zabbix.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Name">Its name.</param>
 /// <param name="State">A short digest of the secrets and rights that it has; null for none.</param>
 internal sealed record ZabbixObject(long Id, string Name, string? State = null);
 

@@ -26,7 +26,6 @@ internal sealed record MoveDataAside : NodeStep
     /// <summary>Whether there was no data when the plan was made, as after the loss of its disk.</summary>
     public bool HasNoData { get; init; }
 
-    /// <param name="node">The node.</param>
     /// <param name="unit">The service that uses the data.</param>
     /// <param name="user">The owner of the data.</param>
     /// <param name="data">The path of the data, which may not exist.</param>

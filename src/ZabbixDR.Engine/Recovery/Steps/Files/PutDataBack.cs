@@ -16,7 +16,6 @@ internal sealed record PutDataBack : NodeStep
     public required string Mark { get; init; }
     public required string Back { get; init; }
 
-    /// <param name="node">The node.</param>
     /// <param name="unit">The service that uses the data.</param>
     /// <param name="path">Where the data belongs.</param>
     /// <param name="aside">Where the old data is.</param>

@@ -13,7 +13,6 @@ namespace ZabbixDR.Engine.Recovery.Steps.History;
 /// Carries history and trends from kept data into the database in use, while Zabbix runs. It keeps no record of what it
 /// has done: each attempt compares both databases.
 /// </summary>
-/// <param name="deployment">The deployment.</param>
 /// <param name="source">The kept data.</param>
 /// <param name="zabbix">The nodes on which the active Zabbix server may be restarted.</param>
 /// <param name="change">Gives a node for changes, under the lock that the caller has.</param>
@@ -39,7 +38,6 @@ internal sealed class CarryHistory(
     }
 
     /// <summary>Carries them.</summary>
-    /// <param name="messages">Receives the progress and warnings.</param>
     /// <param name="cancellation">Ends it. The slices that are complete stay.</param>
     /// <exception cref="DrException">Those of <see cref="HistoryErrors"/> and <see cref="INode"/>.</exception>
     public async Task<ZabbixHistoryRestore> RunAsync(

@@ -9,8 +9,6 @@ public static class HistoryErrors
     private const string Carrying = "Carrying history from the kept data";
 
     /// <summary>The error for a recovery that has succeeded, but could not carry the history; else null.</summary>
-    /// <param name="plan">The plan.</param>
-    /// <param name="run">Its run.</param>
     public static DrException? After(DrPlan plan, DrRun run) =>
         plan.First<KeepHistory>() is KeepHistory step
         && PointInTimeFacts.Of(run) is var facts

@@ -1,7 +1,6 @@
 namespace ZabbixDR.Engine.Recovery.Steps.History;
 
 /// <summary>Reads the lines of carry-history.sql, and tells the user what they say.</summary>
-/// <param name="messages">Receives the progress and warnings.</param>
 /// <param name="onRestart">Is called when the script waits for a restart of the active Zabbix server.</param>
 /// <param name="onSpace">Is called when the script waits for a check of the disk space.</param>
 internal sealed class HistoryOutput(

@@ -5,7 +5,6 @@ using ZabbixDR.Engine.Runs.Plans;
 namespace ZabbixDR.Engine.Recovery.Steps.History;
 
 /// <summary>The kept data from which history is carried, and which of its values are meant.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="Path">The data directory.</param>
 /// <param name="Run">The run that kept it.</param>
 /// <param name="Target">The time to which the database in use was recovered.</param>

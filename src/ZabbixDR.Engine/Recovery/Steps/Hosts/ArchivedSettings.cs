@@ -9,11 +9,9 @@ namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 internal static class ArchivedSettings
 {
     /// <summary>The settings as they are in the archives, beside those of the hosts that run.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="state">The state. If it has a primary, the passwords are compared with its roles.</param>
     /// <param name="archives">The archived nodes.</param>
     /// <param name="running">The hosts whose settings are in use.</param>
-    /// <param name="cancellation">Ends the reading.</param>
     public static async Task<DeploymentState> AddAsync(
         DeploymentSession deployment,
         DeploymentState state,

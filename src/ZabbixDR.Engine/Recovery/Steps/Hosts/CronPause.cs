@@ -9,7 +9,6 @@ namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 /// A restored cron job is active at once. While the database is empty or down, a pg_dump would overwrite the last good
 /// dump. So cron is stopped before the jobs are restored, and starts at the end of the rebuild.
 /// </summary>
-/// <param name="Node">The node.</param>
 /// <param name="Unit">Its unit of cron.</param>
 internal sealed record CronPause(INode Node, string Unit)
 {

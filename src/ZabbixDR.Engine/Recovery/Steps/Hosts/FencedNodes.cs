@@ -7,9 +7,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 internal static class FencedNodes
 {
     /// <summary>Finds the nodes that the operator names, and verifies that none of them is on.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="fenced">The names of nodes and sites.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException"><c>FencedUnknown</c>, <c>FencedNodeAnswers</c>.</exception>
     public static async Task<IReadOnlyList<INode>> RequireOffAsync(
         DeploymentSession deployment, IReadOnlyCollection<string> fenced, CancellationToken cancellation)

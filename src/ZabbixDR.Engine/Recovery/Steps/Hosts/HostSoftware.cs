@@ -17,11 +17,8 @@ internal static partial class HostSoftware
     private static readonly string s_script = NodeScript.Read("missing-programs.sh");
 
     /// <summary>Adds to a host what it lacks, and which units of the old host it can start.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="host">The host.</param>
     /// <param name="archived">The old host; null if it is not known.</param>
     /// <param name="libraries">The libraries that the primary uses; null for those in the archive.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">Those of <see cref="INode"/> and <see cref="ArchiveReader"/>.</exception>
     public static async Task<NewHost> CompareAsync(
         DeploymentSession deployment,

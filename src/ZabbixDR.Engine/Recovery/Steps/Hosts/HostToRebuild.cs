@@ -17,7 +17,6 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 
 /// <summary>A host to rebuild, with the parts that are lost there. What works is left alone.</summary>
-/// <param name="Node">The node.</param>
 internal sealed record HostToRebuild(INode Node)
 {
     // With other accounts, keys or addresses on the new host, these settings could lock everybody out.

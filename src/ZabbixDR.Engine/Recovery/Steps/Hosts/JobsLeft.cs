@@ -6,7 +6,6 @@ namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 internal static class JobsLeft
 {
     /// <param name="old">The node in its archive.</param>
-    /// <param name="topology">The topology.</param>
     /// <param name="isHere">Whether the node is this machine, whose jobs are checked after the run.</param>
     public static IEnumerable<string> Of(ManifestNode old, DrTopology topology, bool isHere)
     {

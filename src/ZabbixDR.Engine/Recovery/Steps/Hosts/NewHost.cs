@@ -6,7 +6,6 @@ using ZabbixDR.Engine.Recovery.Steps.Addresses;
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 
 /// <summary>A host that takes the place of a lost node, before anything is known about its configuration.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="Paths">Its paths and units.</param>
 /// <param name="Missing">What must be installed or removed first, in words.</param>
 internal sealed record NewHost(INode Node, NodePaths Paths, IReadOnlyList<string> Missing)

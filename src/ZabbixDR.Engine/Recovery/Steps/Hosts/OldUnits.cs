@@ -22,7 +22,6 @@ internal sealed record OldUnits(IReadOnlyList<string> Own, IReadOnlyList<string>
     /// <summary>Sorts the units of an archived node.</summary>
     /// <param name="old">The node in its archive.</param>
     /// <param name="ofRoles">The units of its roles.</param>
-    /// <param name="topology">The topology.</param>
     public static OldUnits Of(ManifestNode? old, IEnumerable<string> ofRoles, DrTopology topology)
     {
         // A template has no state of its own.

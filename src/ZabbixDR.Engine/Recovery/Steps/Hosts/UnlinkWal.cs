@@ -19,11 +19,9 @@ internal sealed record UnlinkWal : NodeStep
     /// <summary>A folder with segments that were copied before the server stopped; empty if there is none.</summary>
     public string Early { get; init; } = "";
 
-    /// <param name="node">The node.</param>
     /// <param name="data">The directory that is kept.</param>
     /// <param name="volume">The target of its link.</param>
     /// <param name="user">The owner of the data.</param>
-    /// <param name="run">The run.</param>
     public static UnlinkWal Plan(INode node, string data, string volume, string user, string run) => new()
     {
         Id = $"unlink-wal-{node.Name}",

@@ -21,10 +21,7 @@ internal sealed record WalVolume(string Link, string Path, long Size)
     public static string Script(string name) => Functions + NodeScript.Read(name);
 
     /// <summary>Adds <see cref="ServerToRecover.Wal"/> and <see cref="ServerToRecover.HasData"/>.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="server">The server.</param>
     /// <param name="repository">The repository whose newest set knows a lost link; null to look for none.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     public static async Task<ServerToRecover> AddAsync(
         DeploymentSession deployment, ServerToRecover server, int? repository, CancellationToken cancellation)
     {

@@ -24,11 +24,9 @@ internal sealed record ConfigurationToKeep(string Source, string Json)
     /// Finds the configuration. First choice: etcd, if a member is healthy. Second: the copy that the next primary
     /// wrote last (patroni/config.py, patroni.dynamic.json). Last: the snapshot, which is older.
     /// </summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="healthy">A healthy etcd member; null if there is none.</param>
     /// <param name="first">The server that will be the primary.</param>
     /// <param name="snapshot">Reads the snapshot, and is called only if needed; null if there is no snapshot.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <returns>The configuration; null if no source has it.</returns>
     public static async Task<ConfigurationToKeep?> FindAsync(
         DeploymentSession deployment,

@@ -9,10 +9,8 @@ namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
 /// Waits until each Patroni has found the repaired etcd, and restarts one that does not. Some versions keep a token
 /// that etcd has forgotten (<see cref="EtcdVersions.LocksOut"/>).
 /// </summary>
-/// <param name="deployment">The deployment.</param>
 /// <param name="nodes">The nodes of the run.</param>
 /// <param name="voter">A member of etcd that works.</param>
-/// <param name="messages">Receives the warnings.</param>
 internal sealed class PatroniLogins(
     DeploymentSession deployment, RunNodes nodes, string voter, IProgress<OperationMessage>? messages)
 {

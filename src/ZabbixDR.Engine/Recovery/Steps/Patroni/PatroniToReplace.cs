@@ -3,7 +3,6 @@ namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
 /// <summary>
 /// A Patroni that the run freezes and then replaces by a new process, and the state of its PostgreSQL.
 /// </summary>
-/// <param name="Node">The node.</param>
 /// <param name="Unit">Patroni's unit.</param>
 /// <param name="IsWritable">Whether PostgreSQL takes writes now.</param>
 /// <param name="Timeline">PostgreSQL's timeline; 0 if PostgreSQL did not answer.</param>

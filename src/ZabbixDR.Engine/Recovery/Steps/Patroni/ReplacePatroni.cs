@@ -22,7 +22,6 @@ internal sealed record ReplacePatroni : NodeStep, IAffectsHealthCheck
 
     bool IAffectsHealthCheck.AnswersAfterwards => true;
 
-    /// <param name="patroni">The Patroni.</param>
     /// <param name="leads">Whether it becomes the leader.</param>
     /// <param name="voter">A member of etcd, if the run has frozen all other Patroni processes.</param>
     public static ReplacePatroni Plan(PatroniToReplace patroni, bool leads, string? voter = null) =>

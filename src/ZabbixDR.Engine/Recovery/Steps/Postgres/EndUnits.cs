@@ -19,7 +19,6 @@ internal sealed record EndUnits : NodeStep
     /// <summary>Data that the units have made, which is deleted with them.</summary>
     public string? Data { get; init; }
 
-    /// <param name="node">The node.</param>
     /// <param name="run">The run that started the units.</param>
     /// <param name="what">What the step does in this plan.</param>
     /// <param name="why">The reason in this plan.</param>

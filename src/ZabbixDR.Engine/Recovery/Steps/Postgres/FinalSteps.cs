@@ -7,11 +7,9 @@ namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 internal static class FinalSteps
 {
     /// <summary>Takes a full backup. It expires nothing, and needs no standby.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="node">The node that runs the backup.</param>
     /// <param name="repository">The repository's number.</param>
     /// <param name="size">The size of the database, in bytes.</param>
-    /// <param name="run">The run.</param>
     /// <param name="keep">The mark that protects the set; null for none.</param>
     public static TakeFullBackup BackUp(
         DeploymentSession deployment, INode node, int repository, long size, string run, KeepMark? keep = null)

@@ -32,7 +32,6 @@ internal sealed record QueriedServer(INode Node, PostgresSettings Settings, bool
             : (value, failure?.Finding);
     }
 
-    /// <summary>Lists the databases.</summary>
     public async Task<IReadOnlyList<string>> ListDatabasesAsync(CancellationToken cancellation) =>
         await ReadAsync<string[]>(Psql.MaintenanceDatabase, Databases, cancellation).ConfigureAwait(false) ?? [];
 
@@ -44,7 +43,6 @@ internal sealed record QueriedServer(INode Node, PostgresSettings Settings, bool
     /// <summary>Runs named statements on Zabbix's tables.</summary>
     /// <param name="parts">A query for the names and the statements. Each statement returns one JSON value.</param>
     /// <param name="given">Their data, which they find as JSON in the setting zabbixdr.given.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException"><c>ZabbixTablesMissing</c>, and those of psql.</exception>
     public async Task<PartResults<T>> OnZabbixAsync<T>(string parts, object? given, CancellationToken cancellation)
     {
@@ -112,8 +110,6 @@ internal sealed record QueriedServer(INode Node, PostgresSettings Settings, bool
 }
 
 /// <summary>The role that statements run as.</summary>
-/// <param name="Database">The database.</param>
-/// <param name="Role">The role.</param>
 /// <param name="Schema">The OID of the schema in which names are looked up. Default: pg_catalog alone.</param>
 internal sealed record TableOwner(string Database, string Role, uint Schema = 11);
 

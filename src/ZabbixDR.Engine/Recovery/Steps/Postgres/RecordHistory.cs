@@ -20,7 +20,6 @@ internal sealed record RecordHistory : NodeStep
     public required IReadOnlyList<int> Repositories { get; init; }
 
     /// <summary>One step for each node that can write to a repository.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="nodes">A server, and repository hosts.</param>
     /// <param name="servers">The servers of which one is the primary.</param>
     /// <param name="lostSites">The sites whose repositories are not asked.</param>

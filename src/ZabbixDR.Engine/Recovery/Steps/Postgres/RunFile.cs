@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Runs.Journals;
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 /// <summary>What one step leaves for a later one, on the node to recover. Only root can read it.</summary>
-/// <param name="Run">The run.</param>
 /// <param name="Extension">The end of the file's name.</param>
 internal sealed record RunFile<T>(string Run, string Extension)
     where T : class

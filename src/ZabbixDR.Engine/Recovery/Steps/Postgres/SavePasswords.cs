@@ -22,7 +22,6 @@ internal sealed record SavePasswords : NodeStep
     /// <param name="node">The node to recover.</param>
     /// <param name="primary">The server that the hashes are read from.</param>
     /// <param name="postgres">The connection settings.</param>
-    /// <param name="run">The run.</param>
     public static SavePasswords Plan(INode node, INode primary, PostgresSettings postgres, string run)
     {
         var ask = Psql.OnCluster(postgres, RolePasswords.Query);

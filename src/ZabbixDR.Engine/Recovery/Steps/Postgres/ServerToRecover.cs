@@ -9,12 +9,9 @@ using ZabbixDR.Engine.Runs.Journals;
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 /// <summary>A server of the cluster to recover: its state, and the paths that the run uses there.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="Unit">The unit that runs PostgreSQL.</param>
-/// <param name="DataDirectory">The data directory.</param>
 /// <param name="BinDirectory">The directory of PostgreSQL's programs.</param>
 /// <param name="State">The state of PostgreSQL.</param>
-/// <param name="Run">The run.</param>
 internal sealed record ServerToRecover(
     INode Node, string Unit, string DataDirectory, string BinDirectory, ServerState State, string Run)
 {
@@ -66,8 +63,6 @@ internal sealed record ServerToRecover(
     public PatroniToReplace ToReplace() => PatroniToReplace.Of(Node, Unit, State);
 
     /// <summary>The server that recovers a restored set on this node, without Patroni.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="set">The set.</param>
     /// <param name="data">The directory that it is restored into.</param>
     /// <param name="settings">Further settings, from <see cref="StandaloneSettings"/>.</param>
     public StandaloneServer Standalone(
@@ -137,7 +132,6 @@ internal sealed record ServerToRecover(
 
     /// <summary>Throws if a new host has no room for the data, or old data that cannot be moved aside.</summary>
     /// <param name="needed">The space that the data needs, in bytes.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <returns>Whether the data directory has any content.</returns>
     /// <exception cref="DrException"><c>DataDirectoryUnfit</c>, <c>DataRoomMissing</c>.</exception>
     public async Task<bool> RequireFillableAsync(long needed, CancellationToken cancellation)
@@ -174,7 +168,6 @@ internal sealed record ServerToRecover(
 
     /// <summary>Throws if the data directory cannot be replaced by one that is restored beside it.</summary>
     /// <param name="needed">The space that the restored data needs, in bytes.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <returns>The space that the restore must leave to the data in use.</returns>
     /// <exception cref="DrException"><c>DataDirectoryUnfit</c>, <c>DataRoomMissing</c>.</exception>
     public async Task<FreeSpace> RequireReplaceableAsync(long needed, CancellationToken cancellation)

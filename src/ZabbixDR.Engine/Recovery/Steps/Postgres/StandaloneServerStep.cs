@@ -8,7 +8,6 @@ namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 /// <summary>A step that uses the server which the run itself starts on the restored data.</summary>
 internal abstract record StandaloneServerStep : NodeStep
 {
-    /// <summary>The server.</summary>
     public required StandaloneServer Server { get; init; }
 
     /// <summary>The server, for SQL.</summary>

@@ -45,7 +45,6 @@ internal sealed record TakeFullBackup : UnitStep, IBackupStep
     /// <param name="command">The backup command.</param>
     /// <param name="repository">The repository's number.</param>
     /// <param name="size">The size of the cluster, in bytes.</param>
-    /// <param name="run">The run.</param>
     public static TakeFullBackup Plan(
         INode node, ChangingCommand command, int repository, long size, string run) => new()
         {

@@ -8,7 +8,6 @@ namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 internal abstract record WaitForWrites : NodeStep
 {
     /// <summary>The step that fits the deployment's layout.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="node">The server's node.</param>
     /// <param name="on">The timeline that it will write, in words.</param>
     /// <param name="after">The timeline that this one must be above.</param>

@@ -30,7 +30,6 @@ internal sealed record CarrySettings : NodeStep
     /// <summary>The folders of PostgreSQL's programs and settings; empty to keep a synchronous standby.</summary>
     public IReadOnlyList<string> Folders { get; init; } = [];
 
-    /// <param name="server">The server.</param>
     /// <param name="from">The directory with the current files. If it is the other one, its files stay.</param>
     /// <param name="to">The recovered data.</param>
     /// <param name="user">The owner of the data.</param>

@@ -11,8 +11,6 @@ internal sealed record EnableUnits : NodeStep
     public required IReadOnlyList<string> Units { get; init; }
 
     /// <param name="id">The beginning of the step's id.</param>
-    /// <param name="node">The node.</param>
-    /// <param name="units">The units.</param>
     public static EnableUnits Plan(string id, INode node, IReadOnlyList<string> units) => new()
     {
         Id = $"{id}-{node.Name}",

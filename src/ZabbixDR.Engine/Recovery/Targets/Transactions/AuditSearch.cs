@@ -4,7 +4,6 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
 
 /// <summary>The part of a search that asks Zabbix's tables on the primary, before and after the WAL is read.</summary>
-/// <param name="deployment">The deployment.</param>
 /// <param name="schema">Zabbix's schema.</param>
 /// <param name="search">The criteria.</param>
 /// <param name="messages">Receives a warning for what the audit log cannot tell.</param>
@@ -27,7 +26,6 @@ internal sealed class AuditSearch(
 
     /// <summary>The entries that the search asks for; null if they cannot tell which WAL is needed.</summary>
     /// <param name="timeline">The timeline that is searched.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>DiscoveryNotLogged</c>.</exception>
     public async Task<List<ZabbixAuditEntry>?> SoughtAsync(int timeline, CancellationToken cancellation)
     {
@@ -62,7 +60,6 @@ internal sealed class AuditSearch(
     /// <summary>Selects the results, and describes them in Zabbix's words.</summary>
     /// <param name="all">The transactions in the WAL that was read.</param>
     /// <param name="isWhole">Whether that is all WAL of the period.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public async Task<IReadOnlyList<PgWalTransaction>> SelectAsync(
         IReadOnlyList<PgWalTransaction> all, bool isWhole, CancellationToken cancellation)
     {

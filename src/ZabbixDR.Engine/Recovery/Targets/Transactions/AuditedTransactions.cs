@@ -10,8 +10,6 @@ internal static class AuditedTransactions
     private static readonly TimeSpan s_clockDifference = TimeSpan.FromSeconds(2);
 
     /// <summary>Gives each transaction its entries.</summary>
-    /// <param name="transactions">The transactions.</param>
-    /// <param name="entries">The entries.</param>
     /// <param name="tables">Zabbix's tables.</param>
     /// <param name="timeline">The timeline of the server that has the entries.</param>
     internal static IReadOnlyList<PgWalTransaction> Join(

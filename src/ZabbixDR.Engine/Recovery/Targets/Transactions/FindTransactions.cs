@@ -16,11 +16,8 @@ public static class FindTransactions
     private const string Searching = "Searching for transactions";
 
     /// <summary>Finds the transactions, in the order of the WAL. A recovery replays them in the same order.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="search">The criteria.</param>
-    /// <param name="progress">Receives the progress.</param>
     /// <param name="messages">Receives a warning for what the WAL, the catalog or the audit log does not cover.</param>
-    /// <param name="cancellation">Cancels the search.</param>
     /// <exception cref="DrException">
     /// <c>SpanEmpty</c>, <c>WalNotArchived</c>, <c>WalUnreadable</c>, <c>WalDumpMissing</c>,
     /// <c>PostgresNodeMissing</c>, those of <see cref="RelationNames.OfAsync"/>, of <see cref="ReadBackups"/> and of

@@ -5,7 +5,6 @@ namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
 /// anything else is neither.
 /// </summary>
 /// <param name="dumped">The transaction.</param>
-/// <param name="changes">Its changes.</param>
 /// <param name="names">The catalogs.</param>
 internal sealed class PartitionUpkeep(
     DumpedTransaction dumped, IReadOnlyList<PgRelationChange> changes, RelationNames names)

@@ -7,7 +7,6 @@ namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
 /// <param name="catalogs">The files of the catalogs, which <paramref name="dump"/> must use.</param>
 /// <param name="gaps">Learns which part of the period the WAL covers.</param>
 /// <param name="dump">Runs <see cref="WalDumpScript"/>.</param>
-/// <param name="progress">Receives the progress.</param>
 internal sealed class ReadTransactions(
     TransactionSearch search, WalToRead wal, RelationNames names, CatalogFiles catalogs, SpanGaps gaps,
     Func<WalStretch, TransactionSearch, IAsyncEnumerable<string>> dump, IProgress<OperationProgress>? progress)

@@ -27,10 +27,8 @@ internal sealed class RelationNames(
 
     /// <summary>Opens the catalogs of a node's server.</summary>
     /// <param name="client">The PostgreSQL client.</param>
-    /// <param name="node">The node.</param>
     /// <param name="older">The catalogs of a server at an earlier point in time; null for none.</param>
     /// <param name="messages">Receives a warning if a catalog cannot be read.</param>
-    /// <param name="cancellation">Cancels the reading.</param>
     public static async Task<RelationNames> OpenAsync(
         PostgresClient client, INode node, RelationNames? older, IProgress<OperationMessage>? messages,
         CancellationToken cancellation)

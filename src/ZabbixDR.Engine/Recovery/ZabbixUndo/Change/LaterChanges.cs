@@ -22,7 +22,6 @@ internal static class LaterChanges
 
     /// <param name="writer">Production.</param>
     /// <param name="changes">The changes that are undone together, the newest first.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>ChangeConflicts</c>.</exception>
     public static async Task RequireNoneAsync(
         ZabbixWriter writer, IEnumerable<ZabbixChange> changes, CancellationToken cancellation)

@@ -20,7 +20,6 @@ internal sealed class ExpiredValues(ValueTable table)
 
     /// <param name="select">Runs a query as the owner of Zabbix's tables.</param>
     /// <param name="schema">Zabbix's schema.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <returns>The warning, if there is a reason for it or if the periods cannot be read.</returns>
     public async Task<string[]> WarnAsync(
         Func<string, CancellationToken, Task<IReadOnlyList<string>>> select, ZabbixSchema schema,

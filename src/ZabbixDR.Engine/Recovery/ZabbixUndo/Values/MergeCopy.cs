@@ -7,7 +7,6 @@ namespace ZabbixDR.Engine.Recovery.ZabbixUndo.Values;
 /// <summary>Adds the values of one copy to production, if the missing ones fit on its disks.</summary>
 /// <param name="source">The backups and production.</param>
 /// <param name="primary">The primary's node, for changes.</param>
-/// <param name="copy">The copy.</param>
 /// <param name="operation">Receives the progress and warnings.</param>
 internal sealed class MergeCopy(UndoSource source, IChangingNode primary, RecoveredCopy copy, Operation operation)
 {

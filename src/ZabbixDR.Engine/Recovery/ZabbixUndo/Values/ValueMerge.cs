@@ -6,7 +6,6 @@ namespace ZabbixDR.Engine.Recovery.ZabbixUndo.Values;
 /// <summary>Adds to one table of production the values that it lacks.</summary>
 /// <param name="transaction">The session on the primary. Each slice is committed by itself.</param>
 /// <param name="schema">Zabbix's schema.</param>
-/// <param name="table">The table.</param>
 internal sealed class ValueMerge(CopyTransaction transaction, ZabbixSchema schema, ValueTable table)
 {
     public const long LargestText = 8 << 20;

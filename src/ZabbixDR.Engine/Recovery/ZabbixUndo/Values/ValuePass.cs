@@ -7,7 +7,6 @@ namespace ZabbixDR.Engine.Recovery.ZabbixUndo.Values;
 /// <summary>Reads one table's values from a copy, and compares them with production slice by slice.</summary>
 /// <param name="source">The backups and production.</param>
 /// <param name="primary">The primary's node, for changes.</param>
-/// <param name="copy">The copy.</param>
 /// <param name="operation">Receives the progress and warnings.</param>
 internal sealed class ValuePass(UndoSource source, IChangingNode primary, RecoveredCopy copy, Operation operation)
 {

@@ -5,7 +5,6 @@ using ZabbixDR.Engine.Runs.Locks;
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 
 /// <summary>The state of a node with the role etcd, for the repair of the quorum.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="Answers">Whether the node can be reached.</param>
 /// <param name="Unit">etcd's unit; null if the node has none or does not answer.</param>
 /// <param name="Member">How etcd is started there; null if that cannot be read.</param>

@@ -11,7 +11,6 @@ namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 internal static class EtcdRepairFences
 {
     /// <summary>Checks all lost members.</summary>
-    /// <param name="state">The state.</param>
     /// <param name="facts">The further facts.</param>
     /// <param name="lost">The topology's nodes without the survivor.</param>
     /// <param name="fenced">The members and sites that the operator has fenced.</param>

@@ -20,12 +20,10 @@ internal sealed record QuorumFacts(IReadOnlyList<EtcdHost> Hosts)
     public (string Member, string Seen)? FencedAnswer { get; init; }
 
     /// <summary>Reads the facts about the survivor, and tries the ports of the fenced members.</summary>
-    /// <param name="deployment">The deployment.</param>
     /// <param name="state">Its state, without a quorum.</param>
     /// <param name="hosts">The topology's nodes with the role etcd.</param>
     /// <param name="request">The survivor, and what the operator has fenced.</param>
     /// <param name="off">Nodes that are proven to be off. They are not tried again.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">Those of <see cref="QuorumToRepair.Of"/>, and of the survivor's disk.</exception>
     public static async Task<QuorumFacts> ReadAsync(
         DeploymentSession deployment,
