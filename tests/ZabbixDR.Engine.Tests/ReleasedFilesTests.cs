@@ -188,7 +188,7 @@ public sealed class ReleasedFilesTests
     [MemberData(nameof(Files), "records/drill.json")]
     public void The_record_of_a_drill_is_read_with_every_value(string file) => AssertKept(
         JsonNode.Parse(Text(file)),
-        JsonSerializer.SerializeToNode(JsonSerializer.Deserialize<ProvenRestore>(Text(file))));
+        JsonSerializer.SerializeToNode(JsonSerializer.Deserialize<TestedRestore>(Text(file))));
 
     [Theory]
     [MemberData(nameof(Files), "records/readiness-lab.json")]

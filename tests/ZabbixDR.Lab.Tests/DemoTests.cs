@@ -2,7 +2,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>CI begins with the demo itself, but does not read the verdict that it shows.</summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestRun.GenerationTrait, "plain")]
 public sealed class DemoTests(LabFixture fixture) : IAsyncLifetime
 {

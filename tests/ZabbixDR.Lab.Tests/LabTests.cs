@@ -13,7 +13,7 @@ public sealed class LabTests(LabFixture fixture)
     private readonly TwoSiteLab _lab = fixture.Lab;
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_killed_host_falls_silent_and_comes_back_with_its_files()
     {
         await _lab.ExecCheckedAsync("zbx-siteB", "touch", "/var/tmp/kept");
@@ -32,7 +32,7 @@ public sealed class LabTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_cut_parts_the_sites_and_leaves_the_operator_both()
     {
         Assert.True(await PingsAsync("zbx-siteA", "zbx-siteB"));
@@ -72,7 +72,7 @@ public sealed class LabTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_value_reaches_a_host_that_was_created_again_while_the_configuration_cache_is_stale()
     {
         var leader = await _lab.LeaderAsync();
@@ -113,7 +113,7 @@ public sealed class LabTests(LabFixture fixture)
     }
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_command_that_does_not_end_fails_with_what_it_has_shown()
     {
         await using var shell = await OperatorShell.OpenAsync(_lab, ModuleSession.Manifest, _lab.TopologyFile, default);
@@ -143,7 +143,7 @@ public sealed class LabTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_reset_undoes_everything()
     {
         var hostKey = await HostKeyAsync("etcd-2");
@@ -164,7 +164,7 @@ public sealed class LabTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_second_lab_stands_beside_this_one_and_leaves_nothing_behind()
     {
         const string name = "labtest2";

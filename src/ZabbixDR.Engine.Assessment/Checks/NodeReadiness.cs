@@ -51,7 +51,7 @@ public static class NodeReadiness
         new NodeClockSkew(),
         new NodeProgramsPresent(advice),
         new NodeDiskSpace(),
-        .. profiles.Select(profile => new NodeRights(profile)),
+        .. profiles.Select(profile => new NodePrivileges(profile)),
     ];
 
     private static async Task<IReadOnlyList<DrCheck>> CheckAsync(

@@ -53,7 +53,7 @@ public static class ReadinessChecks
         (Layouts.Cluster, new RepositoryShared()),
         (Layouts.Both, new StanzaChecked()),
         (Layouts.Both, new ArchiverState()),
-        (Layouts.Both, new WalRoom()),
+        (Layouts.Both, new WalFreeSpace()),
         (Layouts.Both, new ReplicationSlots()),
         (Layouts.Cluster, new RepositorySites()),
         (Layouts.SingleServer, new RepositoryLocation()),

@@ -16,7 +16,7 @@ internal static class LostPart
         : Paused(now) ?? WithoutData(now, bare) ?? Of(now, $"No data or no configuration on {now.BareNames}") with
         {
             Next = NextCommand.Rebuild(now.State, bare),
-            Note = LostCompanion.IfRemoved(bare),
+            Note = LostAuxiliary.IfRemoved(bare),
         };
 
     // A standby may lack only its data, as after a major upgrade. Its files are then newer than any archive, and

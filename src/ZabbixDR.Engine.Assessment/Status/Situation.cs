@@ -3,7 +3,7 @@ using ZabbixDR.Engine.Patroni.Promotion;
 
 namespace ZabbixDR.Engine.Status;
 
-/// <summary>What the rules of <see cref="JudgeScenario"/> ask about a state.</summary>
+/// <summary>What the rules of <see cref="ScenarioRules"/> ask about a state.</summary>
 internal class Situation
 {
     // How much longer than Patroni's own times a failover may take: fencing, promotion, a busy machine.

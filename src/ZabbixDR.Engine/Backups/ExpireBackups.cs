@@ -104,7 +104,7 @@ public sealed class ExpireBackups
         var cluster = await ReadClusterTimeline.RunAsync(deployment, cancellation).ConfigureAwait(false);
         var compared = await MissingFiles.TryAddAsync(deployment, cluster.Primary?.Node, content, cancellation)
             .ConfigureAwait(false);
-        if (KeepSoundSets.Why(compared.Backups, expiries) is { } why)
+        if (KeepValidSets.Why(compared.Backups, expiries) is { } why)
         {
             throw SoundBackupsNeeded(node, tried, why);
         }

@@ -286,7 +286,7 @@ public sealed class TakeBackup
             .ConfigureAwait(false);
         var expiries = await Expiry.PrepareAsync(_deployment, node, request, content, cancellation)
             .ConfigureAwait(false);
-        if (KeepSoundSets.Why(content.Backups, expiries) is { } why)
+        if (KeepValidSets.Why(content.Backups, expiries) is { } why)
         {
             messages?.Report(new OperationMessage(
                 true, $"Nothing was expired: {why}. The repository keeps more sets than the retention requires."));

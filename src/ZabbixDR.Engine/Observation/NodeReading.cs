@@ -57,7 +57,7 @@ internal sealed record NodeReading(DrTopologyNode Node, NodeState State, string?
     public TimeSpan? Skew { get; init; }
 
     /// <summary>Its services beside its roles. Only <see cref="Diagnosis.ReadDiagnosis"/> reads them.</summary>
-    public Fact<CompanionReading> Companions { get; init; }
+    public Fact<AuxiliaryReading> Companions { get; init; }
 
     /// <summary>The answers of its frontend. Only <see cref="Diagnosis.ReadDiagnosis"/> reads them.</summary>
     public Fact<FrontendAnswer[]> Frontend { get; init; }

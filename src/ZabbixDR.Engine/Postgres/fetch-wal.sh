@@ -10,7 +10,7 @@ eval "name=\${$(($# - 1))} path=\${$#}"
 spool=$PWD/base/pgsql_tmp/pgsql_tmp.zabbixdr-wal
 
 # The data grows during the replay, and a service may use the same disk. So the queue shrinks with the free space, down
-# to the size that the disk estimates include (RoomToRecover). The replay is a single process, which must not wait for
+# to the size that the disk estimates include (RecoverySpace). The replay is a single process, which must not wait for
 # a core. So the eight processes that prefetch get a lower priority. Code 2 says that nothing was tried.
 prefetch() {
     megabytes=$(df -m --output=avail,size . | awk 'END { n = int(($1 - $2 / 20) / 8); print (n > 512 ? 512 : n < 64 ? 64 : n) }')

@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Waits;
@@ -103,11 +103,11 @@ internal sealed class DeadServices(
 
     private async Task<string?> FindObstacleAsync(Service service, CancellationToken cancellation)
     {
-        var fence = await UnitFence.LookAsync(nodes.Observe(service.Node), service.Unit, cancellation)
+        var fence = await ServiceBlock.LookAsync(nodes.Observe(service.Node), service.Unit, cancellation)
             .ConfigureAwait(false);
         return service.Role switch
         {
-            _ when fence.IsThere => $"it is blocked by {UnitFence.PathFor(service.Unit)}",
+            _ when fence.IsThere => $"it is blocked by {ServiceBlock.PathFor(service.Unit)}",
             NodeRole.Postgres =>
                 await _guard.FindObstacleAsync(service.Node, service.Unit, cancellation).ConfigureAwait(false),
             not NodeRole.Etcd when _withoutPatroni.Contains(service.Node) =>

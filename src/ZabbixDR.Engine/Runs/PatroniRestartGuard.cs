@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Locks;
 
@@ -47,7 +47,7 @@ internal sealed class PatroniRestartGuard(DeploymentSession deployment, RunNodes
                 return state.IsWritable ? $"{other.Name} accepts writes" : null;
             }
 
-            var fence = await UnitFence.LookAsync(other, unit, cancellation).ConfigureAwait(false);
+            var fence = await ServiceBlock.LookAsync(other, unit, cancellation).ConfigureAwait(false);
             return state.IsStopped && fence.IsThere
                 ? null
                 : $"{other.Name} {state.Evidence}, and may have been the primary meanwhile";

@@ -15,7 +15,7 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
     {
         { UndoneBy: { } undo } => RunRefusals.RunUndone(Id, undo),
         { HasSucceeded: true } => found.IsLockedBy(Id) ? null : RunRefusals.RunHasSucceeded(Id),
-        _ when Overtaking is { } overtaking => RunRefusals.RunOvertaken(Id, overtaking),
+        _ when Supersession is { } overtaking => RunRefusals.RunOvertaken(Id, overtaking),
         { Abandonment: { } line } => RunRefusals.RunAbandoned(line),
         { Status: DrRunStatus.Abandoned } => RunRefusals.RunNeverBegan(Id),
         { WhyEnded: { } why } => RunRefusals.RunCannotContinue(Id, why),
@@ -35,7 +35,7 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
         { WhyEnded: { } why } => RunRefusals.RunCannotContinue(Id, why),
         { PastReturn: { } begun } => RunRefusals.NothingToGoBackTo(history, begun),
         { Plan.Request: not UndoableRequest } => RunRefusals.UndoUnknown(history),
-        _ when Overtaking is { AllowsUndo: false } overtaking => RunRefusals.RunOvertaken(Id, overtaking),
+        _ when Supersession is { AllowsUndo: false } overtaking => RunRefusals.RunOvertaken(Id, overtaking),
         _ => (history.Plan.Request as UndoableRequest)?.NoUndo(history),
     };
 
@@ -183,7 +183,7 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
 
     private RecoveryRequest? Request => history.Plan.Request as RecoveryRequest;
 
-    private Overtaking? Overtaking => history switch
+    private Supersession? Supersession => history switch
     {
         { OvertakenBy: { } later } => new($"run {later} has changed the deployment since"),
         _ when history.HasSucceeded || found.Servers.Count == 0 => null,

@@ -40,7 +40,7 @@ internal static class RunRefusals
         WayOn);
 
     /// <error>A later run or a new primary has superseded the run. Its steps could destroy newer data.</error>
-    public static DrException RunOvertaken(string run, Overtaking overtaking) => DrException.Refusal(
+    public static DrException RunOvertaken(string run, Supersession overtaking) => DrException.Refusal(
         DrErrorKind.Precondition,
         null,
         $"Checking the run {run}",

@@ -46,7 +46,7 @@ mounted() {
 
 # Takes a backup, reads the sets, and expires the old ones. The retention counts a damaged set like any other, and
 # could delete the last valid one before it. So no valid set expires while a damaged one would be left as the
-# oldest. KeepSoundSets has the same rules.
+# oldest. KeepValidSets has the same rules.
 back_up() {
     # A standby that has lost a file re-creates it with empty pages, which no backup would notice.
     source=

@@ -30,7 +30,7 @@ public static class TopologyText
         WritePooler(text, topology.Pooler);
         WritePatroni(text, topology.Patroni);
         WriteEtcd(text, topology.Etcd);
-        PgBackRestText.Write(text, topology.PgBackRest);
+        PgBackRestYaml.Write(text, topology.PgBackRest);
         WriteZabbix(text, topology.Zabbix, hasSites ? null : topology.Sites[0].Frontend);
         WriteConfiguration(text, topology.Configuration);
         WriteSchedule(text, [.. topology.Schedule.Where(time => hasSites || time.Job != DrScheduledJob.EtcdSnapshot)]);

@@ -19,7 +19,7 @@ public sealed class ManyNodesTests(EngineLabFixture fixture, ITestOutputHelper o
     private const long Noise = 512 * 1024;
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Each_is_connected_to_once_within_the_limit_and_memory_does_not_grow_with_the_questions()
     {
         var before = Connections();

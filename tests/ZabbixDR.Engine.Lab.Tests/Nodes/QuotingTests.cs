@@ -55,7 +55,7 @@ public sealed class QuotingTests(EngineLabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public Task A_hundred_thousand_strings_come_back_identical() => ComeBackAsync(100_000, asRoot: false);
 
     private async Task ComeBackAsync(int count, bool asRoot)

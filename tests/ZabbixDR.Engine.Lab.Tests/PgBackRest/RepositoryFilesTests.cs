@@ -30,7 +30,7 @@ public sealed class RepositoryFilesTests(EngineLabFixture fixture) : IAsyncLifet
         StoreBetweenDamageAsync(damage);
 
     [Theory]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [InlineData("find . -name 'archive.info*' -delete")]
     [InlineData("find . -name archive.info -delete")]
     [InlineData("find . -name 'backup.info*' -delete")]

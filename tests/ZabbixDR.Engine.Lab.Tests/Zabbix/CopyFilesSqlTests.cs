@@ -10,7 +10,7 @@ namespace ZabbixDR.Engine.Lab.Tests.Zabbix;
 /// </summary>
 [Collection(EngineLabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "reference")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class CopyFilesSqlTests(PlainPostgres postgres) : IClassFixture<PlainPostgres>
 {
     private const string Wanted = "relname = 'lost'";

@@ -6,7 +6,7 @@ namespace ZabbixDR.Engine.Lab.Tests.Zabbix;
 /// <summary>The SQL of Restore-PgTable: partitions, hypertables, unusual names, and the owner's functions.</summary>
 [Collection(EngineLabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "reference")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class TableSqlTests(PlainPostgres postgres) : IClassFixture<PlainPostgres>
 {
     private const string Days =

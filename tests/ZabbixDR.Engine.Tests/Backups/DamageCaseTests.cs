@@ -212,8 +212,8 @@ public sealed class DamageCaseTests : IDisposable
         Write("backup", string.Join('\n', content.Manifests.Keys));
         Write("report", $"{log}\n");
         Write("conf", archive is null ? "" : $"[global]\nrepo1-retention-archive = {archive}\n");
-        content = RepositoryJudge.InService(content with { Backups = HistoryRecord.Mark(content.Backups, null) }, null);
-        var judge = new RepositoryJudge("zabbix", content, [], TimeSpan.Zero, ArchivedCluster.At(60));
+        content = RepositoryAudit.InService(content with { Backups = HistoryRecord.Mark(content.Backups, null) }, null);
+        var judge = new RepositoryAudit("zabbix", content, [], TimeSpan.Zero, ArchivedCluster.At(60));
         var checks = judge.Judge([new Retention(9, null, null) { Archive = archive }])
             .Concat(judge.Judge(VerifyReport.Read(log.Split('\n'))));
         return (JobFails(), checks.Any(check => check.Status == CheckStatus.Fail));

@@ -75,7 +75,7 @@ public sealed class IntendedGapTests
 
     private static List<PgBackRestRepositoryCheck> Wal(RepositoryContent content, params Retention[] retentions) =>
     [
-        .. new RepositoryJudge("zabbix", content, [], TimeSpan.Zero, ArchivedCluster.At(60)).Judge(retentions)
+        .. new RepositoryAudit("zabbix", content, [], TimeSpan.Zero, ArchivedCluster.At(60)).Judge(retentions)
             .Where(check => check.Id == "repository.wal"),
     ];
 }

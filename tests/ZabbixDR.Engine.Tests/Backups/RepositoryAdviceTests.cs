@@ -12,7 +12,7 @@ public sealed class RepositoryAdviceTests
     {
         var windows = await new ArchivedCluster().Write(1, 1, 0, 6).Set("full", 1, 1, 0).Lose(1, 3).ReadAsync();
         var content = windows.Read.Repositories[0];
-        var judge = new RepositoryJudge("zabbix", content, [], TimeSpan.Zero, ArchivedCluster.At(60))
+        var judge = new RepositoryAudit("zabbix", content, [], TimeSpan.Zero, ArchivedCluster.At(60))
         {
             HasPrimary = hasPrimary,
         };

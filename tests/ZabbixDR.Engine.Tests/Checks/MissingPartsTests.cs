@@ -43,7 +43,7 @@ public sealed class MissingPartsTests
         var accepted = new AcceptedFinding("backup.exists", CheckStatus.Fail, "x", SampleDeployment.Now.AddDays(days));
         var topology = s_whole with { PgBackRest = null, Readiness = new() { Accepted = [accepted] } };
 
-        var scenario = JudgeScenario.Of(s_sample.Where(all => all with { Topology = topology, Backups = default }));
+        var scenario = ScenarioRules.Of(s_sample.Where(all => all with { Topology = topology, Backups = default }));
 
         Assert.Equal(title, scenario.Title);
         Assert.Contains("is no backup", scenario.Cause ?? scenario.Note, StringComparison.Ordinal);

@@ -103,7 +103,7 @@ public sealed class ObjectiveTests
     [Fact]
     public void The_pace_of_a_drill_can_prove_that_the_newest_backup_takes_too_long()
     {
-        var drill = new ProvenRestore("set", "target", DateTimeOffset.UnixEpoch, TimeSpan.FromMinutes(10))
+        var drill = new TestedRestore("set", "target", DateTimeOffset.UnixEpoch, TimeSpan.FromMinutes(10))
         {
             Estimated = TimeSpan.FromMinutes(70),
         };
@@ -117,7 +117,7 @@ public sealed class ObjectiveTests
     [Fact]
     public void A_restore_drill_alone_cannot_verify_a_whole_recovery()
     {
-        var drill = new ProvenRestore("set", "target", DateTimeOffset.UnixEpoch, TimeSpan.FromMinutes(10));
+        var drill = new TestedRestore("set", "target", DateTimeOffset.UnixEpoch, TimeSpan.FromMinutes(10));
         var facts = Facts(s_healthy) with { Drill = drill };
 
         Assert.Equal(DrObjectiveStatus.Unknown, Judge(facts, FailureScenario.DatabaseCorruption).RtoStatus);

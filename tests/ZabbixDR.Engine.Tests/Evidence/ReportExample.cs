@@ -50,7 +50,7 @@ internal static class ReportExample
                 Window(-20.3, -9) with { Hole = "0000000100000002000000A1", Sets = Labels(sets[..12]) },
                 Window(-8.3, 0) with { IsCurrent = true, WhyBound = text, Sets = Labels(sets[12..]) },
             ],
-            Drills = [("pg-b", new ProvenRestore(sets[^2].Label, text, Now.AddDays(-1), TimeSpan.FromMinutes(14)))],
+            Drills = [("pg-b", new TestedRestore(sets[^2].Label, text, Now.AddDays(-1), TimeSpan.FromMinutes(14)))],
             Runs =
             [
                 new DrRun

@@ -97,7 +97,7 @@ public sealed partial class ReportTests
     [Fact]
     public void A_kept_set_shows_its_last_restore_and_a_later_failure()
     {
-        var passed = new ProvenRestore("kept", "its end", Now.AddDays(-9), TimeSpan.Zero) { Repository = 1 };
+        var passed = new TestedRestore("kept", "its end", Now.AddDays(-9), TimeSpan.Zero) { Repository = 1 };
         var failed = passed with { StartedAt = Now.AddDays(-1), FailedChecks = ["drill.restore"] };
         var facts = Passing with { Backups = [Kept(), Backup(14)] };
 

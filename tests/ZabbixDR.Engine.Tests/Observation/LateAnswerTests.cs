@@ -26,7 +26,7 @@ public sealed class LateAnswerTests
     {
         var late = Timeout("PostgresTimedOut");
 
-        var scenario = JudgeScenario.Of(
+        var scenario = ScenarioRules.Of(
             s_healthy.Where(SampleDeployment.A, server => server with { HaNodes = new(null, late) }));
 
         Assert.Contains("is late, so it is not known", scenario.Title, StringComparison.Ordinal);
@@ -126,7 +126,7 @@ public sealed class LateAnswerTests
             _ => s_healthy.Where(all => all with { Backups = new(null, late) }),
         };
 
-        Assert.Matches($"{part}.* is late, so it is not known", JudgeScenario.Of(state).Title);
+        Assert.Matches($"{part}.* is late, so it is not known", ScenarioRules.Of(state).Title);
     }
 
     [Fact]
@@ -145,7 +145,7 @@ public sealed class LateAnswerTests
 
         var state = new DeploymentState(answers.Readings with { At = early.AddSeconds(18), Etcd = etcd });
 
-        Assert.EndsWith("but it serves Patroni", JudgeScenario.Of(state).Title, StringComparison.Ordinal);
+        Assert.EndsWith("but it serves Patroni", ScenarioRules.Of(state).Title, StringComparison.Ordinal);
         Assert.Equal(new Situation(answers).LastWrite, new Situation(state).LastWrite);
     }
 

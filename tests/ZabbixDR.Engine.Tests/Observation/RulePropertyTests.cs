@@ -47,7 +47,7 @@ public sealed class RulePropertyTests
 
     [Fact]
     public void What_is_not_healthy_has_a_command() => ForEachSeed((_, sample) =>
-        Assert.True(JudgeScenario.Of(sample) is { IsHealthy: true } or { Next.Length: > 0 }));
+        Assert.True(ScenarioRules.Of(sample) is { IsHealthy: true } or { Next.Length: > 0 }));
 
     private static void ForEachSeed(Action<Random, SampleDeployment> test) => Assert.All(
         Enumerable.Range(0, s_seeds),
@@ -118,13 +118,13 @@ public sealed class RulePropertyTests
     [
         .. PredictSurvival.Of(state).Where(one => one.Status == CheckStatus.Pass).Select(one => one.Id),
         .. s_checks.Where(check => check.First(state).Status == CheckStatus.Pass).Select(check => check.Id),
-        .. JudgeScenario.Of(state).IsHealthy ? ["healthy"] : Array.Empty<string>(),
+        .. ScenarioRules.Of(state).IsHealthy ? ["healthy"] : Array.Empty<string>(),
     ];
 
     // A link is named after the order of its sites.
     private static string[] Answers(DeploymentState state) =>
     [
-        JsonSerializer.Serialize(JudgeScenario.Of(state)),
+        JsonSerializer.Serialize(ScenarioRules.Of(state)),
         .. PredictSurvival.Of(state).Select(one => $"{one.Status} {one.Finding} {one.Remediation}").Order(),
         .. s_checks.Select(check => check.First(state)).Select(check => $"{check.Status} {check.Finding}"),
     ];

@@ -71,8 +71,8 @@ public sealed class RestoreCommandTests : IDisposable
     [Theory]
     [InlineData(90_000, 512)]
     [InlineData(6_600, 200)]
-    [InlineData(5_001, RoomToRecover.Prefetched >> 20)]
-    [InlineData(10, RoomToRecover.Prefetched >> 20)]
+    [InlineData(5_001, RecoverySpace.Prefetched >> 20)]
+    [InlineData(10, RecoverySpace.Prefetched >> 20)]
     public void The_queue_shrinks_with_the_free_space_to_what_the_estimates_include(int free, long megabytes)
     {
         Fetch(Segment, free: free);

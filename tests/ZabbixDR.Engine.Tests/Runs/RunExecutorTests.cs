@@ -19,7 +19,7 @@ public sealed class RunExecutorTests
         KillAndResumeAsync(Seeds);
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public Task A_run_survives_the_crashes_of_many_more_seeds() => KillAndResumeAsync(10_000);
 
     [Theory]

@@ -38,7 +38,7 @@ public sealed class ExternalHistoryTests
 
         Assert.Equal(stores is null ? CheckStatus.Pass : CheckStatus.Warn, row.Status);
         Assert.Equal(stores ?? row.Expected, row.Actual);
-        Assert.Equal(isHealthy, JudgeScenario.Of(state).IsHealthy);
+        Assert.Equal(isHealthy, ScenarioRules.Of(state).IsHealthy);
     }
 
     [Fact]

@@ -20,14 +20,14 @@ public sealed class FutureBackupTests
     [Fact]
     public void The_advice_removes_the_set_and_then_its_history_file()
     {
-        var withSet = JudgeScenario.Of(With([Full(-2), Full(5)], History));
-        var withFile = JudgeScenario.Of(With([Full(-2)], History));
+        var withSet = ScenarioRules.Of(With([Full(-2), Full(5)], History));
+        var withFile = ScenarioRules.Of(With([Full(-2)], History));
 
         Assert.Equal($"Remove-PgBackRestBackup -Label '{Future}' -Repository 1", withSet.Next);
         Assert.Contains("2026-03-14 07:45:00Z", withSet.Decision, StringComparison.Ordinal);
         Assert.Contains(History, withSet.Decision, StringComparison.Ordinal);
         Assert.EndsWith($"--repo=1 repo-rm {History}", withFile.Next, StringComparison.Ordinal);
-        Assert.True(JudgeScenario.Of(With([Full(-2)])).IsHealthy);
+        Assert.True(ScenarioRules.Of(With([Full(-2)])).IsHealthy);
     }
 
     [Fact]
@@ -43,18 +43,18 @@ public sealed class FutureBackupTests
 
     [Fact]
     public void The_only_full_backup_is_kept() =>
-        Assert.Equal(Wait, JudgeScenario.Of(With([Full(5)], History)).Next);
+        Assert.Equal(Wait, ScenarioRules.Of(With([Full(5)], History)).Next);
 
     [Fact]
     public void A_set_past_the_retention_does_not_replace_the_future_one() =>
-        Assert.Equal(Wait, JudgeScenario.Of(With([Full(-2) with { IsPastRetention = true }, Full(5)], History)).Next);
+        Assert.Equal(Wait, ScenarioRules.Of(With([Full(-2) with { IsPastRetention = true }, Full(5)], History)).Next);
 
     [Fact]
     public void The_advice_does_not_remove_a_kept_set()
     {
         var kept = Full(5) with { KeptAs = PgBackRestKeep.Protected, KeepReason = "audit" };
 
-        var scenario = JudgeScenario.Of(With([Full(-2), kept], History));
+        var scenario = ScenarioRules.Of(With([Full(-2), kept], History));
 
         Assert.Equal(Wait, scenario.Next);
         Assert.Contains("kept indefinitely: audit", scenario.Decision, StringComparison.Ordinal);
@@ -76,7 +76,7 @@ public sealed class FutureBackupTests
 
         var row = Assert.Single(new BackupLabels().Rows(state, state.Readings.BackupHistory));
 
-        Assert.Equal((CheckStatus.Warn, true), (row.Status, JudgeScenario.Of(state).IsHealthy));
+        Assert.Equal((CheckStatus.Warn, true), (row.Status, ScenarioRules.Of(state).IsHealthy));
         Assert.Contains("TZ=UTC", row.Remediation, StringComparison.Ordinal);
     }
 
@@ -85,7 +85,7 @@ public sealed class FutureBackupTests
     {
         var state = With([Full(-100), Full(-1) with { Label = Future }], History);
 
-        var scenario = JudgeScenario.Of(state);
+        var scenario = ScenarioRules.Of(state);
 
         Assert.Equal(Wait, scenario.Next);
         Assert.Contains("TZ=UTC", scenario.Decision, StringComparison.Ordinal);
@@ -98,14 +98,14 @@ public sealed class FutureBackupTests
         var diff = Full(5) with { Label = $"{Full(-2).Label}_20260314-074500D", Type = PgBackRestBackupType.Diff };
 
         Assert.Equal(
-            "Invoke-PgBackRestBackup -Type Full -Repository 1", JudgeScenario.Of(With([Full(-2), diff])).Next);
-        Assert.True(JudgeScenario.Of(With([Full(-2), diff, Full(0)])).IsHealthy);
+            "Invoke-PgBackRestBackup -Type Full -Repository 1", ScenarioRules.Of(With([Full(-2), diff])).Next);
+        Assert.True(ScenarioRules.Of(With([Full(-2), diff, Full(0)])).IsHealthy);
     }
 
     [Fact]
     public void Each_repository_has_its_own_labels() => Assert.StartsWith(
         "Backups into repository 2 fail",
-        JudgeScenario.Of(With([Full(-2), Full(5) with { Repository = 2 }])).Title,
+        ScenarioRules.Of(With([Full(-2), Full(5) with { Repository = 2 }])).Title,
         StringComparison.Ordinal);
 
     [Theory]
@@ -128,7 +128,7 @@ public sealed class FutureBackupTests
             .WithServer(A, one => one with { Facts = new(one.Facts.Value! with { Skew = TimeSpan.FromHours(skew) }) });
 
         Assert.Equal(CheckStatus.Pass, Assert.Single(new BackupLabels().Rows(state, default)).Status);
-        Assert.Equal("Test-DrReadiness node.clock", JudgeScenario.Of(state).Next);
+        Assert.Equal("Test-DrReadiness node.clock", ScenarioRules.Of(state).Next);
     }
 
     [Theory]
@@ -142,7 +142,7 @@ public sealed class FutureBackupTests
         var state = new DeploymentState(sets.Readings with { DueBackups = new(due) });
 
         Assert.Equal(isTaken ? CheckStatus.Pass : CheckStatus.Fail, new BackupDue().Rows(state, due).Single().Status);
-        Assert.Equal(isTaken, JudgeScenario.Of(state).IsHealthy);
+        Assert.Equal(isTaken, ScenarioRules.Of(state).IsHealthy);
     }
 
     private static PgBackRestBackup Full(int hours)

@@ -16,7 +16,7 @@ public sealed class LostEtcdDataTests
     [Fact]
     public void A_login_that_etcd_refuses_for_every_server_leads_to_a_restore()
     {
-        var scenario = JudgeScenario.Of(Refusing(A, B));
+        var scenario = ScenarioRules.Of(Refusing(A, B));
 
         Assert.Equal((Refusal, "Restore-EtcdSnapshot -Fresh"), (scenario.Cause, scenario.Next));
         Assert.False(scenario.IsHealthy);
@@ -34,7 +34,7 @@ public sealed class LostEtcdDataTests
             Etcd = [.. all.Etcd.Select(one => one with { Keys = new(new DcsKeys { Leader = A }) })],
         });
 
-        Assert.Equal("etcd lacks Patroni's initialize key", JudgeScenario.Of(state).Title);
+        Assert.Equal("etcd lacks Patroni's initialize key", ScenarioRules.Of(state).Title);
     }
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class LostEtcdDataTests
     {
         var state = new SampleDeployment().Where(B, one => one with { Settings = Refusing(B).Server(B).Settings });
 
-        Assert.Equal("Test-DrReadiness patroni.connections", JudgeScenario.Of(state).Next);
+        Assert.Equal("Test-DrReadiness patroni.connections", ScenarioRules.Of(state).Next);
     }
 
     [Theory]

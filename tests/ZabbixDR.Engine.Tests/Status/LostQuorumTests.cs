@@ -35,11 +35,11 @@ public sealed class LostQuorumTests
     [Fact]
     public void Without_a_primary_none_is_stopped() =>
         Assert.Equal(
-            "no automatic failover: without a quorum, Patroni promotes no server", JudgeScenario.Of(s_etcdDown).Alone);
+            "no automatic failover: without a quorum, Patroni promotes no server", ScenarioRules.Of(s_etcdDown).Alone);
 
     [Fact]
     public void The_start_of_the_first_member_does_not_wait_for_the_quorum() =>
-        Assert.Equal("ssh etcd-1.example sudo systemctl start --no-block etcd", JudgeScenario.Of(s_etcdDown).Next);
+        Assert.Equal("ssh etcd-1.example sudo systemctl start --no-block etcd", ScenarioRules.Of(s_etcdDown).Next);
 
     [Theory]
     [InlineData(false, "etcd has no quorum: no member has data", "Restore-EtcdSnapshot -Fresh")]
@@ -51,7 +51,7 @@ public sealed class LostQuorumTests
             (all, node) => all.WithService(
                 node, unit => unit with { ActiveState = "activating", IsLooping = true, HasWal = haveData }));
 
-        var scenario = JudgeScenario.Of(state);
+        var scenario = ScenarioRules.Of(state);
 
         Assert.Equal((title, next), (scenario.Title, scenario.Next));
     }
@@ -69,7 +69,7 @@ public sealed class LostQuorumTests
             Config = config is null ? null : JsonSerializer.Deserialize<PatroniConfigDocument>(config),
         };
         var keys = new DcsKeys { Leader = A, Failsafe = known };
-        return JudgeScenario.Of(sample.Where(all => all with
+        return ScenarioRules.Of(sample.Where(all => all with
         {
             Servers = [.. all.Servers.Select(one => one.Name == A ? primary with { Patroni = view } : one)],
             Etcd = [.. all.Etcd.Select(one => known is null ? one : one with { Keys = new(keys) })],

@@ -50,7 +50,7 @@ public sealed class OldEtcdClusterTests
                 "rejoin by themselves", Judge(Healthy.WithoutSite("B"), runs).Alone, StringComparison.Ordinal));
     }
 
-    private static DrScenario Judge(DeploymentState state, params RunHistory[] runs) => JudgeScenario.Of(
+    private static DrScenario Judge(DeploymentState state, params RunHistory[] runs) => ScenarioRules.Of(
         new DeploymentState(state.Readings with { OldEtcdCluster = new(OldEtcdCluster.Find(state, runs)) }));
 
     private static DeploymentState WithLog(DeploymentState state) =>

@@ -24,7 +24,7 @@ public sealed class OtherWriterTests
         var state = With(isCluster, s_second, set => set with { Timeline = 1, LsnStop = $"{Lsn(9)}" });
 
         Assert.Empty(Repositories.UsableSets(state));
-        Assert.Equal("There is no backup of the database", JudgeScenario.Of(state).Title);
+        Assert.Equal("There is no backup of the database", ScenarioRules.Of(state).Title);
     }
 
     [Theory]
@@ -35,7 +35,7 @@ public sealed class OtherWriterTests
 
         var state = With(isCluster, TimelinePath.Alone(1), set => set with { Annotations = record });
 
-        var scenario = JudgeScenario.Of(state);
+        var scenario = ScenarioRules.Of(state);
         Assert.StartsWith("Another server has replaced", scenario.Title);
         Assert.Contains("Invoke-PgBackRestBackup Full -Repository 1 -TakeOver", scenario.Decision);
         Assert.Null(scenario.Next);
@@ -47,7 +47,7 @@ public sealed class OtherWriterTests
     {
         SecondWriter[] writers = [new(1, 1, "the backup STALE", At(30))];
 
-        var scenario = JudgeScenario.Of(new(Healthy(isCluster).Readings with { SecondWriters = new(writers) }));
+        var scenario = ScenarioRules.Of(new(Healthy(isCluster).Readings with { SecondWriters = new(writers) }));
 
         Assert.Equal("Another server writes into the stanza", scenario.Title);
         Assert.Equal("Invoke-PgBackRestBackup Full -Repository 1", scenario.Next);

@@ -152,7 +152,7 @@ public sealed class PlannedAdviceTests
             ToDo = ["Rebuild the standby."],
             Steps = [],
         };
-        var draft = JudgeScenario.Draft(state);
+        var draft = ScenarioRules.Draft(state);
         var planned = await new PlannedAdvice(state, PlanAsync)
             .ApplyAsync(draft, PlannedAdvice.RequestOf(draft.Next)!, further);
         return planned.Render(state.At);

@@ -182,7 +182,7 @@ public sealed class PredictSurvivalTests
                 (Of(strict, lost).Status, Of(strict, lost).Remediation)));
         Assert.Equal(CheckStatus.Pass, Of(strict, "etcd-1").Status);
         Assert.StartsWith(
-            "pg-siteA cannot commit transactions", JudgeScenario.Of(strict.Without(B)).Title, StringComparison.Ordinal);
+            "pg-siteA cannot commit transactions", ScenarioRules.Of(strict.Without(B)).Title, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -41,8 +41,8 @@ public sealed class ReassuranceTests
     [MemberData(nameof(Evidence))]
     public void Everything_runs_only_if(string evidence)
     {
-        Assert.True(JudgeScenario.Of(s_healthy).IsHealthy);
-        Assert.False(JudgeScenario.Of(s_without[evidence]()).IsHealthy);
+        Assert.True(ScenarioRules.Of(s_healthy).IsHealthy);
+        Assert.False(ScenarioRules.Of(s_without[evidence]()).IsHealthy);
     }
 
     [Theory]
@@ -53,7 +53,7 @@ public sealed class ReassuranceTests
     {
         DeploymentState state = s_healthy with { Stopped = [A], Config = $"\"synchronous_mode\": {mode}" };
 
-        var scenario = JudgeScenario.Of(state.WithWalDisk(A, MiB));
+        var scenario = ScenarioRules.Of(state.WithWalDisk(A, MiB));
 
         Assert.EndsWith("the disk of pg-siteA is full", scenario.Title, StringComparison.Ordinal);
         Assert.Equal(isSafe, scenario.Loses == "nothing");
@@ -62,7 +62,7 @@ public sealed class ReassuranceTests
     [Fact]
     public void Killing_a_suspended_server_keeps_only_what_the_leader_has() => Assert.Equal(
         "nothing that pg-siteA has",
-        JudgeScenario.Of(((DeploymentState)s_healthy).WithService(B, unit => unit with { Suspended = "postgres" }))
+        ScenarioRules.Of(((DeploymentState)s_healthy).WithService(B, unit => unit with { Suspended = "postgres" }))
             .Loses);
 
     private static ServerFacts WithoutArchiving(ServerFacts facts) =>

@@ -92,7 +92,7 @@ public sealed class RefusedWorkTests
         var silent = s_down.WhereNode(A, node => node with { WriteBlocks = blocks })
             .WithService("zbx-siteA", service => service with { ActiveState = "active" });
 
-        Assert.Matches(@"pg_terminate_backend\(6619\)", JudgeScenario.Of(silent).Next);
+        Assert.Matches(@"pg_terminate_backend\(6619\)", ScenarioRules.Of(silent).Next);
         Assert.Matches("systemctl start", Judge(s_down, blocks).Next);
         Assert.True(Judge(s_healthy, blocks).IsHealthy);
     }
@@ -105,9 +105,9 @@ public sealed class RefusedWorkTests
     private static string Log(string line, params int[] seconds) =>
         string.Concat(seconds.Select(at => $" 7:20260314:02{at / 60:00}{at % 60:00}.000 {line}\n"));
 
-    private static DrScenario Judge(DeploymentState state, string log) => JudgeScenario.Of(
+    private static DrScenario Judge(DeploymentState state, string log) => ScenarioRules.Of(
         state.WithService("zbx-siteA", service => service with { Error = new(ZabbixServerLog.ErrorIn(log)) }));
 
     private static DrScenario Judge(SampleDeployment sample, WriteBlocks blocks) =>
-        JudgeScenario.Of(sample.WhereNode(A, node => node with { WriteBlocks = blocks }));
+        ScenarioRules.Of(sample.WhereNode(A, node => node with { WriteBlocks = blocks }));
 }

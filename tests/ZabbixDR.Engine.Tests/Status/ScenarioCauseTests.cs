@@ -34,7 +34,7 @@ public sealed class ScenarioCauseTests
     [InlineData("FATAL:  could not start WAL streaming: ERROR:  replication slot \"b\" does not exist", "cause")]
     public void A_standby_is_not_rebuilt_for_a_cause_that_new_data_does_not_cure(string line, string remedy)
     {
-        var scenario = JudgeScenario.Of(s_idle.Logging(B, line));
+        var scenario = ScenarioRules.Of(s_idle.Logging(B, line));
 
         Assert.EndsWith(line, scenario.Cause, StringComparison.Ordinal);
         Assert.Contains(remedy, scenario.Decision, StringComparison.Ordinal);
@@ -43,7 +43,7 @@ public sealed class ScenarioCauseTests
 
     [Fact]
     public void A_standby_is_not_rebuilt_without_a_known_cause() => Assert.Equal(
-        "ssh pg-siteB.example sudo journalctl --no-pager -n 50 -u patroni.service", JudgeScenario.Of(s_idle).Next);
+        "ssh pg-siteB.example sudo journalctl --no-pager -n 50 -u patroni.service", ScenarioRules.Of(s_idle).Next);
 
     [Fact]
     public void A_server_with_another_database_is_rebuilt_and_not_started_again()
@@ -52,13 +52,13 @@ public sealed class ScenarioCauseTests
         var state = s_healthy.Logging(B, Refusal).WithServer(
             B, server => server with { Patroni = ((DeploymentState)s_healthy.Without(B)).Server(B).Patroni });
 
-        Assert.Equal("Restore-DrSite -Node pg-siteB", JudgeScenario.Of(state).Next);
+        Assert.Equal("Restore-DrSite -Node pg-siteB", ScenarioRules.Of(state).Next);
     }
 
     [Fact]
     public void A_missing_program_is_not_taken_for_the_damaged_data_that_Patroni_then_reports()
     {
-        var scenario = JudgeScenario.Of(s_idle.Logging(
+        var scenario = ScenarioRules.Of(s_idle.Logging(
             B,
             "FileNotFoundError: [Errno 2] No such file or directory: '/usr/lib/postgresql/17/bin/pg_controldata'",
             "ERROR: data dir for the cluster is not empty, but system ID is invalid; consider doing reinitialize"));
@@ -76,7 +76,7 @@ public sealed class ScenarioCauseTests
         var state = s_idle.Logging(B, Forked)
             .WithServer(B, one => one with { Rebuild = new(new RebuildCheck(null, backupFault, uniqueWal)) });
 
-        var scenario = JudgeScenario.Of(state);
+        var scenario = ScenarioRules.Of(state);
 
         Assert.Equal(next, scenario.Next);
         Assert.Contains(backupFault ?? uniqueWal ?? "", $"{scenario.Cause} {scenario.Loses}", StringComparison.Ordinal);
@@ -87,12 +87,12 @@ public sealed class ScenarioCauseTests
     {
         var lost = s_healthy.Without(A) with { StandbyState = "start failed" };
 
-        var setting = JudgeScenario.Of(lost.Logging(B, "FATAL:  configuration file \"x\" contains errors"));
-        var damaged = JudgeScenario.Of(lost.Logging(B, "PANIC:  could not locate a valid checkpoint record"));
+        var setting = ScenarioRules.Of(lost.Logging(B, "FATAL:  configuration file \"x\" contains errors"));
+        var damaged = ScenarioRules.Of(lost.Logging(B, "PANIC:  could not locate a valid checkpoint record"));
 
         Assert.Equal("ssh pg-siteB.example sudo systemctl reload patroni", setting.Next);
-        Assert.Matches("journalctl", JudgeScenario.Of(lost.Logging(B, "LOG:  redo starts at 0/3000")).Next);
-        Assert.Matches("journalctl", JudgeScenario.Of(lost.Logging(B, "FATAL:  lock file is empty")).Next);
+        Assert.Matches("journalctl", ScenarioRules.Of(lost.Logging(B, "LOG:  redo starts at 0/3000")).Next);
+        Assert.Matches("journalctl", ScenarioRules.Of(lost.Logging(B, "FATAL:  lock file is empty")).Next);
         Assert.StartsWith("Restore-PgPointInTime -Latest", damaged.Next, StringComparison.Ordinal);
     }
 
@@ -105,7 +105,7 @@ public sealed class ScenarioCauseTests
         DeploymentState state = s_healthy with { Stopped = members.Split(' ') };
 
         state = members.Split(' ').Aggregate(state, (all, one) => all.Logging(one, EtcdDamaged));
-        var scenario = JudgeScenario.Of(state);
+        var scenario = ScenarioRules.Of(state);
 
         Assert.Equal(next, scenario.Next);
         Assert.Contains("invalid database", scenario.Cause, StringComparison.Ordinal);
@@ -116,7 +116,7 @@ public sealed class ScenarioCauseTests
     {
         const string Rejected = """{"level":"warn","ts":"x","msg":"rejected connection","error":"bad certificate"}""";
 
-        var scenario = JudgeScenario.Of(s_healthy.Without("etcd-1", "etcd-2").Logging("etcd-3", Rejected));
+        var scenario = ScenarioRules.Of(s_healthy.Without("etcd-1", "etcd-2").Logging("etcd-3", Rejected));
 
         Assert.Equal("Repair-EtcdQuorum -Fenced etcd-1,etcd-2", scenario.Next);
     }
@@ -127,7 +127,7 @@ public sealed class ScenarioCauseTests
         const string Rejected = """{"level":"warn","ts":"x","msg":"rejected connection","error":"bad certificate"}""";
         var file = new CertificateReading("/peer.crt", [new("CN=etcd-2", "CN=CA", Now.AddDays(-9), Now.AddDays(-1))]);
 
-        var scenario = JudgeScenario.Of((s_healthy with { Stopped = ["etcd-2"] }).Logging("etcd-2", Rejected)
+        var scenario = ScenarioRules.Of((s_healthy with { Stopped = ["etcd-2"] }).Logging("etcd-2", Rejected)
             .WithService("etcd-2", service => service with { CertificateFault = file.WhyUnusable(Now) }));
 
         Assert.StartsWith("/peer.crt expired on", scenario.Cause, StringComparison.Ordinal);
@@ -140,7 +140,7 @@ public sealed class ScenarioCauseTests
         const string Crash = "49:20260314:020000.235 [file:dbconfig.c,line:231] __zbx_shmem_malloc(): "
             + "please increase CacheSize configuration parameter";
 
-        var scenario = JudgeScenario.Of(s_healthy.Logging("zbx-siteA", Crash)
+        var scenario = ScenarioRules.Of(s_healthy.Logging("zbx-siteA", Crash)
             .WithService("zbx-siteA", service => service with { Restarts = 9, Age = TimeSpan.FromSeconds(5) }));
 
         Assert.Equal("The Zabbix server on zbx-siteA crashes", scenario.Title);
@@ -167,7 +167,7 @@ public sealed class ScenarioCauseTests
             return server with { HaNodes = new([.. reports]) };
         });
 
-        var next = JudgeScenario.Of(state).Next;
+        var next = ScenarioRules.Of(state).Next;
 
         Assert.Equal(isAdvised, next!.EndsWith("systemctl start zabbix-server", StringComparison.Ordinal));
     }
@@ -181,7 +181,7 @@ public sealed class ScenarioCauseTests
             Endpoint = one.Endpoint with { Alarms = [EtcdAlarm.NoSpace], DbSize = 9 << 20, Quota = 8 << 20 },
         });
 
-        var scenario = JudgeScenario.Of(new DeploymentState(state.Readings with { Etcd = [.. full] }));
+        var scenario = ScenarioRules.Of(new DeploymentState(state.Readings with { Etcd = [.. full] }));
 
         Assert.Matches(@"^the alarm is NoSpace; the database has 9\S* MiB, and its quota is 8\S* MiB$", scenario.Cause);
     }
@@ -192,7 +192,7 @@ public sealed class ScenarioCauseTests
         var state = ((DeploymentState)s_idle)
             .WithService(B, service => service with { EarlierError = new(Forked, IsPermanent: false) });
 
-        var scenario = JudgeScenario.Of(state);
+        var scenario = ScenarioRules.Of(state);
 
         Assert.Contains("logged earlier", scenario.Cause, StringComparison.Ordinal);
         Assert.Contains("journalctl", scenario.Next, StringComparison.Ordinal);
@@ -207,7 +207,7 @@ public sealed class ScenarioCauseTests
             Patroni = one.Patroni with { Status = one.Patroni.Status! with { DcsLastSeen = Now.ToUnixTimeSeconds() } },
         });
 
-        var scenario = JudgeScenario.Of(state);
+        var scenario = ScenarioRules.Of(state);
 
         Assert.Contains("late", scenario.Title, StringComparison.Ordinal);
         Assert.Equal("Get-DrScenario -Timeout 60s", scenario.Next);
@@ -220,7 +220,7 @@ public sealed class ScenarioCauseTests
     public void A_suspended_process_continues_unless_another_server_leads(
         string node, string process, string title, string signal)
     {
-        var scenario = JudgeScenario.Of(
+        var scenario = ScenarioRules.Of(
             ((DeploymentState)s_healthy).WithService(node, service => service with { Suspended = process }));
 
         Assert.Equal(title, scenario.Title);
@@ -244,7 +244,7 @@ public sealed class ScenarioCauseTests
             .WithService("zbx-siteB", service => service with { ActiveState = "active", Error = new(logged) })
             .WithNode("pg-siteA", node => node with { Pooler = new(pooler with { ClosedPort = "No route to host" }) });
 
-        var cause = JudgeScenario.Of(state).Cause;
+        var cause = ScenarioRules.Of(state).Cause;
 
         Assert.EndsWith("port of PgBouncer on pg-siteA is closed: No route to host", cause, StringComparison.Ordinal);
     }
@@ -257,7 +257,7 @@ public sealed class ScenarioCauseTests
             .WithService("zbx-siteA", service => service with { ActiveState = "active" })
             .WithService("zbx-siteB", service => service with { ActiveState = "active" });
 
-        var scenario = JudgeScenario.Of(state);
+        var scenario = ScenarioRules.Of(state);
 
         Assert.Contains("zbx-siteB logs: [Z3001]", scenario.Cause, StringComparison.Ordinal);
         Assert.Contains("failed login", scenario.Decision, StringComparison.Ordinal);
@@ -270,7 +270,7 @@ public sealed class ScenarioCauseTests
     {
         var file = new StopFile("/tmp/pgbackrest/all.stop", "postgres", ["pgbackrest", "start"]);
 
-        var scenario = JudgeScenario.Of(s_healthy.WhereNode(node, one => one with { StopFiles = [file] }));
+        var scenario = ScenarioRules.Of(s_healthy.WhereNode(node, one => one with { StopFiles = [file] }));
 
         Assert.Equal($"pgBackRest is stopped on {node}", scenario.Title);
         Assert.Equal($"ssh {node}.example sudo -u postgres pgbackrest start", scenario.Next);
@@ -282,7 +282,7 @@ public sealed class ScenarioCauseTests
         var state = s_healthy.Without(A)
             .Where(all => all with { Etcd = [.. all.Etcd.Select(one => one with { Keys = new(new()) })] });
 
-        Assert.StartsWith("not known", JudgeScenario.Of(state).Loses, StringComparison.Ordinal);
+        Assert.StartsWith("not known", ScenarioRules.Of(state).Loses, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -296,6 +296,6 @@ public sealed class ScenarioCauseTests
         Assert.Equal(
             "ssh -i /keys/id -o 'UserKnownHostsFile=\"/my keys/hosts\"' dr@pg-siteB.example "
                 + "sudo systemctl start patroni",
-            JudgeScenario.Of(state).Next);
+            ScenarioRules.Of(state).Next);
     }
 }

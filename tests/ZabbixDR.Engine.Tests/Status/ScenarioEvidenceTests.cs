@@ -22,7 +22,7 @@ public sealed class ScenarioEvidenceTests
     [InlineData(400, 500, true)]
     public void A_primary_needs_space_and_inodes_for_its_next_segment(int free, int inodes, bool isHealthy) =>
         Assert.Equal(
-            isHealthy, JudgeScenario.Of(((DeploymentState)s_healthy).WithWalDisk(A, free * MiB, inodes)).IsHealthy);
+            isHealthy, ScenarioRules.Of(((DeploymentState)s_healthy).WithWalDisk(A, free * MiB, inodes)).IsHealthy);
 
     [Fact]
     public void The_slot_that_fills_the_disk_is_named_before_a_missing_host()
@@ -30,7 +30,7 @@ public sealed class ScenarioEvidenceTests
         ReplicationSlot slot = new("old_report_server", IsActive: false, 560 * MiB, IsLimited: false);
         var state = s_healthy.Without("zbx-siteB").WhereFacts(A, facts => facts with { Slots = [slot] });
 
-        var scenario = JudgeScenario.Of(state.WithWalDisk(A, 8 * MiB));
+        var scenario = ScenarioRules.Of(state.WithWalDisk(A, 8 * MiB));
 
         Assert.Equal("The primary pg-siteA cannot continue writing: its disk is full", scenario.Title);
         Assert.Contains("inactive replication slot old_report_server", scenario.Cause, StringComparison.Ordinal);
@@ -44,7 +44,7 @@ public sealed class ScenarioEvidenceTests
     {
         var state = s_healthy.WhereNode(B, node => node with { KeptData = kept is null ? [] : [kept] });
 
-        var scenario = JudgeScenario.Of(state.WithWalDisk(B, MiB));
+        var scenario = ScenarioRules.Of(state.WithWalDisk(B, MiB));
 
         Assert.Equal(next, scenario.Next);
         Assert.EndsWith(kept ?? "free", scenario.Cause, StringComparison.Ordinal);
@@ -56,7 +56,7 @@ public sealed class ScenarioEvidenceTests
         var full = ((DeploymentState)s_healthy).WithWalDisk(A, MiB);
         var repository = full.Topology.PgBackRest!.Repositories.First() with { Mount = "/mnt/backup" };
 
-        var scenario = JudgeScenario.Of(new DeploymentState(full.Readings with { Unmounted = [(A, repository)] }));
+        var scenario = ScenarioRules.Of(new DeploymentState(full.Readings with { Unmounted = [(A, repository)] }));
 
         Assert.Contains("repository 1 is not mounted there", scenario.Cause, StringComparison.Ordinal);
         Assert.Matches("(?i)mount", scenario.Next);
@@ -77,7 +77,7 @@ public sealed class ScenarioEvidenceTests
     [Fact]
     public void No_monitoring_is_named_and_repaired_before_a_stopped_standby()
     {
-        var scenario = JudgeScenario.Of(s_healthy with { Stopped = ["zbx-siteA", "zbx-siteB", B] });
+        var scenario = ScenarioRules.Of(s_healthy with { Stopped = ["zbx-siteA", "zbx-siteB", B] });
 
         Assert.StartsWith("Nothing is monitored", scenario.Title, StringComparison.Ordinal);
         Assert.Equal("ssh zbx-siteA.example sudo systemctl start zabbix-server", scenario.Next);
@@ -86,7 +86,7 @@ public sealed class ScenarioEvidenceTests
     [Fact]
     public void No_monitoring_is_named_before_the_missing_hosts() => Assert.Equal(
         "Nothing is monitored. zbx-siteA does not answer",
-        JudgeScenario.Of(s_healthy.Without("zbx-siteA", "zbx-siteB")).Title);
+        ScenarioRules.Of(s_healthy.Without("zbx-siteA", "zbx-siteB")).Title);
 
     [Theory]
     [InlineData(1, true)]
@@ -96,7 +96,7 @@ public sealed class ScenarioEvidenceTests
         var state = s_healthy.Where(
             all => all with { Collection = new(new ZabbixCollection(TimeSpan.FromMinutes(minutes))) });
 
-        Assert.Equal(isHealthy, JudgeScenario.Of(state).IsHealthy);
+        Assert.Equal(isHealthy, ScenarioRules.Of(state).IsHealthy);
     }
 
     [Fact]
@@ -105,7 +105,7 @@ public sealed class ScenarioEvidenceTests
         var state = s_healthy.Where(
             all => all with { Collection = new(new ZabbixCollection(TimeSpan.FromMinutes(20))) });
 
-        Assert.Matches("dead database connection.* restart of Zabbix would hang", JudgeScenario.Of(state).Decision);
+        Assert.Matches("dead database connection.* restart of Zabbix would hang", ScenarioRules.Of(state).Decision);
     }
 
     [Fact]
@@ -114,7 +114,7 @@ public sealed class ScenarioEvidenceTests
         var state = ((DeploymentState)s_healthy)
             .WithServer(A, one => one with { Facts = new(one.Facts.Value! with { IsFull = true }) });
 
-        Assert.Equal("PostgreSQL on pg-siteA accepts no new connections", JudgeScenario.Of(state).Title);
+        Assert.Equal("PostgreSQL on pg-siteA accepts no new connections", ScenarioRules.Of(state).Title);
     }
 
     [Fact]
@@ -124,10 +124,10 @@ public sealed class ScenarioEvidenceTests
         var twoMinutes = new ZabbixCollection(TimeSpan.FromMinutes(2));
         var state = s_healthy.Where(all => all with { Collection = new(twoMinutes) });
 
-        var scenario = JudgeScenario.Of(state.WithService(
+        var scenario = ScenarioRules.Of(state.WithService(
             "zbx-siteA", service => service with { Error = new(ServiceError.Of(Line, isPermanent: false)) }));
 
-        Assert.True(JudgeScenario.Of(state).IsHealthy);
+        Assert.True(ScenarioRules.Of(state).IsHealthy);
         Assert.EndsWith(Line, scenario.Cause, StringComparison.Ordinal);
     }
 
@@ -136,7 +136,7 @@ public sealed class ScenarioEvidenceTests
     {
         var pooler = new ServiceReading(NodeRole.Postgres, "pgbouncer.service", "inactive", default) { Silence = "no" };
 
-        var scenario = JudgeScenario.Of(s_healthy.WhereNode(B, node => node with { Pooler = new(pooler) }));
+        var scenario = ScenarioRules.Of(s_healthy.WhereNode(B, node => node with { Pooler = new(pooler) }));
 
         Assert.Equal("PgBouncer on pg-siteB does not answer", scenario.Title);
         Assert.Equal("ssh pg-siteB.example sudo systemctl start pgbouncer", scenario.Next);
@@ -145,12 +145,12 @@ public sealed class ScenarioEvidenceTests
     [Fact]
     public void A_standby_whose_replay_is_paused_does_not_follow() => Assert.Equal(
         "The standby pg-siteB is not replicating",
-        JudgeScenario.Of(s_healthy.WhereFacts(B, facts => facts with { IsReplayPaused = true })).Title);
+        ScenarioRules.Of(s_healthy.WhereFacts(B, facts => facts with { IsReplayPaused = true })).Title);
 
     [Fact]
     public void An_answer_that_is_late_is_called_late_and_not_healthy()
     {
-        var scenario = JudgeScenario.Of(
+        var scenario = ScenarioRules.Of(
             s_healthy.WhereNode(A, node => node with { Disks = new(null, SampleAnswers.Silence) }));
 
         Assert.StartsWith("An answer is late", scenario.Title, StringComparison.Ordinal);
@@ -175,7 +175,7 @@ public sealed class ScenarioEvidenceTests
             Databases = [new(1, 1, Database, "000000020000000000000009"), new(2, 1, Database, arrived)],
         };
 
-        Assert.Equal(isHealthy, JudgeScenario.Of(new(state.Readings with { Backups = new(content) })).IsHealthy);
+        Assert.Equal(isHealthy, ScenarioRules.Of(new(state.Readings with { Backups = new(content) })).IsHealthy);
     }
 
     [Fact]
@@ -183,21 +183,21 @@ public sealed class ScenarioEvidenceTests
     {
         var state = s_healthy.WhereFacts(A, Damaged).WithServer(A, one => one with { DamagedRelations = ["table t"] });
 
-        var scenario = JudgeScenario.Of(state);
+        var scenario = ScenarioRules.Of(state);
 
         Assert.Contains("damaged pages in table t", scenario.Cause, StringComparison.Ordinal);
         Assert.Equal("Invoke-PatroniSwitchover pg-siteB", scenario.Next);
         Assert.Equal(
             "Restore-PgPointInTime -Latest -Node pg-siteA",
-            JudgeScenario.Of(state.WithServer(B, one => one with { Facts = new(Damaged(one.Facts.Value!)) })).Next);
-        Assert.Equal("Reset-PatroniMember pg-siteB -Wait", JudgeScenario.Of(s_healthy.WhereFacts(B, Damaged)).Next);
+            ScenarioRules.Of(state.WithServer(B, one => one with { Facts = new(Damaged(one.Facts.Value!)) })).Next);
+        Assert.Equal("Reset-PatroniMember pg-siteB -Wait", ScenarioRules.Of(s_healthy.WhereFacts(B, Damaged)).Next);
     }
 
     [Theory]
     [InlineData(2, "Invoke-PatroniSwitchover pg-siteB")]
     [InlineData(1, "Invoke-PgBackRestBackup -Type Full")]
     public void A_backup_with_page_errors_accuses_only_the_primary_that_it_was_taken_from(int timeline, string next) =>
-        Assert.Equal(next, JudgeScenario.Of(WithSet(s_healthy, timeline, hasPageErrors: true)).Next);
+        Assert.Equal(next, ScenarioRules.Of(WithSet(s_healthy, timeline, hasPageErrors: true)).Next);
 
     [Fact]
     public void With_backup_standby_page_errors_accuse_the_standby()
@@ -206,14 +206,14 @@ public sealed class ScenarioEvidenceTests
         var content = readings.Backups.Value!;
         var set = content.Backups[0] with { Options = new Dictionary<string, string> { ["backup-standby"] = "true" } };
 
-        var scenario = JudgeScenario.Of(new(readings with { Backups = new(content with { Backups = [set] }) }));
+        var scenario = ScenarioRules.Of(new(readings with { Backups = new(content with { Backups = [set] }) }));
 
         Assert.Equal("PostgreSQL on the standby pg-siteB has damaged pages", scenario.Title);
     }
 
     [Fact]
     public void A_later_full_backup_without_page_errors_clears_the_primary() => Assert.True(
-        JudgeScenario.Of(WithSet(s_healthy.WhereFacts(A, Damaged), 2, hasPageErrors: false)).IsHealthy);
+        ScenarioRules.Of(WithSet(s_healthy.WhereFacts(A, Damaged), 2, hasPageErrors: false)).IsHealthy);
 
     private static ServerFacts Damaged(ServerFacts facts) =>
         facts with { ChecksumFailures = 1, LastChecksumFailure = Now.AddDays(-1) };

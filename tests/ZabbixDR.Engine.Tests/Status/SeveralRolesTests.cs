@@ -24,7 +24,7 @@ public sealed class SeveralRolesTests
         var state = new SampleDeployment { Bare = ["etcd-3"] }.WhereNode(
             "etcd-3", one => one with { Node = one.Node with { Roles = [NodeRole.Etcd, NodeRole.Postgres] } });
 
-        Assert.Equal("No data or no configuration on etcd-3 (etcd)", JudgeScenario.Of(state).Title);
+        Assert.Equal("No data or no configuration on etcd-3 (etcd)", ScenarioRules.Of(state).Title);
         Assert.Equal(
             "etcd does not answer; no data or no configuration of etcd", DescribeStatus.ServicesOf(state, "etcd-3"));
     }

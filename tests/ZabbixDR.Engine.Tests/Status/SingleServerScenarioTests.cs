@@ -75,7 +75,7 @@ public sealed class SingleServerScenarioTests
     [InlineData("repmgr", "This layout is not supported", "Test-DrReadiness server.manager")]
     public void Each_fault_has_its_own_advice(string state, string title, string next)
     {
-        var scenario = JudgeScenario.Of(s_states[state]());
+        var scenario = ScenarioRules.Of(s_states[state]());
 
         Assert.False(scenario.IsHealthy);
         Assert.Contains(title, scenario.Title, StringComparison.Ordinal);
@@ -87,7 +87,7 @@ public sealed class SingleServerScenarioTests
     public void No_scenario_status_or_objective_speaks_of_a_cluster(string name)
     {
         var state = s_states[name]();
-        var (scenario, status) = (JudgeScenario.Of(state), DescribeStatus.Of(state));
+        var (scenario, status) = (ScenarioRules.Of(state), DescribeStatus.Of(state));
         var objectives = ReadObjectives.Judge(new() { State = state, Standbys = default });
 
         string?[] texts =
@@ -107,7 +107,7 @@ public sealed class SingleServerScenarioTests
         var missing = PgBackRestErrors.RepositoryMissing(Host, "zabbix", 1);
         var readings = s_states["not archiving"]().Readings with { Backups = new(null, missing) };
 
-        var scenario = JudgeScenario.Of(new(readings));
+        var scenario = ScenarioRules.Of(new(readings));
 
         Assert.Contains("Initialize-DrDeployment", scenario.Next ?? scenario.Decision, StringComparison.Ordinal);
         Assert.EndsWith("everything: there is no backup", scenario.Loses, StringComparison.Ordinal);
@@ -116,7 +116,7 @@ public sealed class SingleServerScenarioTests
     [Fact]
     public void A_server_that_does_not_start_shows_its_own_error()
     {
-        var scenario = JudgeScenario.Of(s_states["wrong setting"]());
+        var scenario = ScenarioRules.Of(s_states["wrong setting"]());
 
         Assert.Contains("contains errors", scenario.Cause, StringComparison.Ordinal);
         Assert.DoesNotContain(Recover, scenario.Note, StringComparison.Ordinal);
@@ -129,7 +129,7 @@ public sealed class SingleServerScenarioTests
     {
         var state = Running.StoringOn(repository);
 
-        var scenario = JudgeScenario.Of(state);
+        var scenario = ScenarioRules.Of(state);
 
         Assert.True(scenario.IsHealthy, scenario.Title);
         Assert.StartsWith($"if db is lost, {loss}", scenario.Loses, StringComparison.Ordinal);
@@ -138,7 +138,7 @@ public sealed class SingleServerScenarioTests
 
     [Fact]
     public void A_server_whose_disks_were_not_read_is_not_called_healthy() => Assert.False(
-        JudgeScenario.Of(new(Running.Readings with { Storage = new(null, SampleAnswers.Silence) })).IsHealthy);
+        ScenarioRules.Of(new(Running.Readings with { Storage = new(null, SampleAnswers.Silence) })).IsHealthy);
 
     [Fact]
     public void Backups_on_the_disk_of_the_database_miss_the_objective_of_a_rebuild()

@@ -22,7 +22,7 @@ public sealed class StartingServerTests
 
         Assert.Equal("Get-DrStatus -Watch", Judge(sample, B, new() { IsMoving = true }).Next);
         Assert.Matches("journalctl", Judge(sample, B, new()).Next);
-        Assert.Matches("^the outcome is not known", JudgeScenario.Of(sample).Alone);
+        Assert.Matches("^the outcome is not known", ScenarioRules.Of(sample).Alone);
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class StartingServerTests
             })],
         });
 
-        var scenario = JudgeScenario.Of(state);
+        var scenario = ScenarioRules.Of(state);
 
         Assert.Equal(($"patroni.service on {B} is stopping", "Get-DrStatus -Watch"), (scenario.Cause, scenario.Next));
     }
@@ -111,5 +111,5 @@ public sealed class StartingServerTests
     }
 
     private static DrScenario Judge(DeploymentState state, string node, ServerProgress progress) =>
-        JudgeScenario.Of(state.WithService(node, service => service with { Progress = progress }));
+        ScenarioRules.Of(state.WithService(node, service => service with { Progress = progress }));
 }

@@ -114,7 +114,7 @@ public sealed class StoppedServersTests
         var leftovers = new RunLeftovers { Servers = [standby], Archive = new(WalEnd.At(2, new(End + archivedLater))) };
         var readings = sample.WhereFacts(B, facts => facts with { RestoreCommand = restoreCommand }).Readings;
 
-        var scenario = JudgeScenario.Of(new(readings with { Leftovers = leftovers }));
+        var scenario = ScenarioRules.Of(new(readings with { Leftovers = leftovers }));
 
         Assert.Equal(next, scenario.Next);
         Assert.Contains("Invoke-DrFailover -To B -Force", scenario.Next + scenario.Note, StringComparison.Ordinal);
@@ -137,7 +137,7 @@ public sealed class StoppedServersTests
         var leftovers = new RunLeftovers { Servers = [standby], Archive = new(WalEnd.At(2, new(End + 4096))) };
         var state = runsPatroni ? sample.WhereFacts(A, facts => facts with { RestoreCommand = "" }) : sample;
 
-        Assert.Equal(next, JudgeScenario.Of(new(state.Readings with { Leftovers = leftovers })).Next);
+        Assert.Equal(next, ScenarioRules.Of(new(state.Readings with { Leftovers = leftovers })).Next);
     }
 
     [Theory]
@@ -153,7 +153,7 @@ public sealed class StoppedServersTests
         var newest = Server(B, 900, SampleDeployment.Position) with { Patroni = new("active", 42, false) };
         var leftovers = new RunLeftovers { Servers = [Server(A, 60, 100, "in production"), newest] };
 
-        Assert.Equal(next, JudgeScenario.Of(new(started.Readings with { Leftovers = leftovers })).Next);
+        Assert.Equal(next, ScenarioRules.Of(new(started.Readings with { Leftovers = leftovers })).Next);
     }
 
     [Fact]
@@ -184,7 +184,7 @@ public sealed class StoppedServersTests
             Leftovers = new RunLeftovers { Servers = [standby] },
         });
 
-        var scenario = JudgeScenario.Of(state);
+        var scenario = ScenarioRules.Of(state);
 
         Assert.Equal(hasAll, scenario.Loses.StartsWith("nothing", StringComparison.Ordinal));
         Assert.Equal(!hasAll, scenario.Decision?.Contains("position in etcd", StringComparison.Ordinal) is true);
@@ -255,7 +255,7 @@ public sealed class StoppedServersTests
         var late = DrException.Of(DrErrorKind.Timeout, null, "Reading", "there was no answer", "Wait.", id: "Late");
         var sample = new SampleDeployment { Stopped = [A, B] };
 
-        var scenario = JudgeScenario.Of(sample.Where(all => all with { Leftovers = new() { Failures = [late] } }));
+        var scenario = ScenarioRules.Of(sample.Where(all => all with { Leftovers = new() { Failures = [late] } }));
 
         Assert.Equal(("not known", "Get-DrScenario -Timeout 60s"), (scenario.Loses, scenario.Next));
     }
@@ -279,7 +279,7 @@ public sealed class StoppedServersTests
     {
         string[] stopped = [.. servers.Select(server => server.Name)];
         var sample = new SampleDeployment { Stopped = stopped, Off = [.. new[] { A, B }.Except(stopped)] };
-        return JudgeScenario.Of(sample.Where(all => all with
+        return ScenarioRules.Of(sample.Where(all => all with
         {
             Etcd = [.. all.Etcd.Select(member => member with { Keys = new(keys) })],
             Leftovers = new RunLeftovers { Servers = servers, Archive = archive },

@@ -48,7 +48,7 @@ public sealed class StorageVerdictTests
 
         var readings = lost.Readings with { Backups = new(null, SampleAnswers.Silence), WaitForArchive = [B] };
 
-        var scenario = JudgeScenario.Of(new DeploymentState(readings));
+        var scenario = ScenarioRules.Of(new DeploymentState(readings));
 
         Assert.Equal("Site A is lost; pg-siteB waits for repository 1", scenario.Title);
         Assert.Equal("Invoke-DrFailover -To B", scenario.Next);
@@ -69,7 +69,7 @@ public sealed class StorageVerdictTests
             PushQueueMax = queue,
         };
 
-        var check = WalRoom.Evaluate(archiver, 16 << 20, freeGibibytes << 30, [], new(Now.AddDays(-1), Now, 0));
+        var check = WalFreeSpace.Evaluate(archiver, 16 << 20, freeGibibytes << 30, [], new(Now.AddDays(-1), Now, 0));
 
         Assert.Equal(status, check.Status);
         Assert.Contains(finding, check.Finding, StringComparison.Ordinal);
@@ -108,7 +108,7 @@ public sealed class StorageVerdictTests
         (DateTimeOffset, string?)[] backups =
             [(Now.AddHours(-2), "000000010000000000000090"), (Now.AddMinutes(-1), "00000002000000010000000F")];
 
-        var check = WalRoom.Evaluate(archiver, 16 << 20, 4L << 30, backups, new(Now.AddDays(-90), Now, 0));
+        var check = WalFreeSpace.Evaluate(archiver, 16 << 20, 4L << 30, backups, new(Now.AddDays(-90), Now, 0));
 
         Assert.Equal(CheckStatus.Warn, check.Status);
         Assert.Contains("pg_wal is full after about 4 h", check.Finding, StringComparison.Ordinal);
@@ -131,7 +131,7 @@ public sealed class StorageVerdictTests
         };
         var start = Now.AddMinutes(-10);
 
-        var check = WalRoom.Evaluate(
+        var check = WalFreeSpace.Evaluate(
             archiver, 16 << 20, 64L << 30, [(Now.AddDays(-3), "000000010000000000000002")], new(start, start, closed));
 
         Assert.Equal(status, check.Status);

@@ -23,8 +23,8 @@ public sealed class UnsupportedLayoutTests
 
         string?[] verdicts =
         [
-            JudgeScenario.Of(state).Cause,
-            JudgeScenario.Of(s_healthy.WithoutSite("A").Where(B, Foreign)).Cause,
+            ScenarioRules.Of(state).Cause,
+            ScenarioRules.Of(s_healthy.WithoutSite("A").Where(B, Foreign)).Cause,
             new ClusterLayout().First(state).Finding,
             new ClusterCandidate().First(state).Finding,
             PredictSurvival.Of(state).Single(loss => loss.Id == "site.A").Finding,
@@ -41,7 +41,7 @@ public sealed class UnsupportedLayoutTests
     {
         var sample = s_healthy.Without(A) with { Config = """ "standby_cluster": { "host": "other" } """ };
 
-        Assert.EndsWith("This layout is not supported", JudgeScenario.Of(sample).Title, StringComparison.Ordinal);
+        Assert.EndsWith("This layout is not supported", ScenarioRules.Of(sample).Title, StringComparison.Ordinal);
         Assert.Contains("standby cluster", new ClusterLayout().First(sample).Finding, StringComparison.Ordinal);
     }
 
@@ -56,7 +56,7 @@ public sealed class UnsupportedLayoutTests
         var state = s_healthy.Where(A, server => server with { Settings = new(settings) });
 
         Assert.Contains(word, new ClusterLayout().First(state).Finding, StringComparison.Ordinal);
-        Assert.Contains(word, JudgeScenario.Of(state).Cause, StringComparison.Ordinal);
+        Assert.Contains(word, ScenarioRules.Of(state).Cause, StringComparison.Ordinal);
         Assert.Contains(word, PredictSurvival.Of(state)[0].Finding, StringComparison.Ordinal);
     }
 

@@ -19,7 +19,7 @@ public sealed class WrongClockTests
     [InlineData(B, -5, "The clock of pg-siteB is 5 h behind")]
     public void The_server_with_the_wrong_clock_is_named(string server, int hours, string title)
     {
-        var scenario = JudgeScenario.Of(
+        var scenario = ScenarioRules.Of(
             s_healthy.WhereFacts(server, facts => facts with { Skew = TimeSpan.FromHours(hours) }));
 
         Assert.Equal((title, "Test-DrReadiness node.clock"), (scenario.Title, scenario.Next));
@@ -32,7 +32,7 @@ public sealed class WrongClockTests
     {
         var state = WithoutValues(minutes).WithNode(Active, node => node with { Skew = s_jump });
 
-        Assert.Equal(title, JudgeScenario.Of(state).Title);
+        Assert.Equal(title, ScenarioRules.Of(state).Title);
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class WrongClockTests
         var state = s_healthy.WhereFacts(A, facts => facts with { Skew = TimeSpan.FromMinutes(3) })
             .WithServer(B, one => one with { Facts = new(one.Facts.Value! with { Skew = TimeSpan.FromMinutes(-4) }) });
 
-        Assert.Equal("The clock of pg-siteB is 4 min behind", JudgeScenario.Of(state).Title);
+        Assert.Equal("The clock of pg-siteB is 4 min behind", ScenarioRules.Of(state).Title);
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class WrongClockTests
         var state = s_healthy.WhereFacts(A, facts => facts with { Skew = s_jump })
             .WithServer(B, one => one with { Facts = new(one.Facts.Value! with { Skew = s_jump }) });
 
-        var scenario = JudgeScenario.Of(state);
+        var scenario = ScenarioRules.Of(state);
 
         Assert.True(scenario.IsHealthy);
         Assert.Contains("management host is 5 h behind", scenario.Note, StringComparison.Ordinal);
@@ -64,7 +64,7 @@ public sealed class WrongClockTests
             HaNodes = new([.. one.HaNodes.Value!.Select(report => report with { Age = -s_jump })]),
         });
 
-        Assert.StartsWith("Nothing is monitored", JudgeScenario.Of(state).Title, StringComparison.Ordinal);
+        Assert.StartsWith("Nothing is monitored", ScenarioRules.Of(state).Title, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -102,7 +102,7 @@ public sealed class WrongClockTests
         var error = ServiceError.Of("cannot send list of active checks", isPermanent: false);
         var state = WithoutValues(20).WithService(Active, unit => unit with { Error = new(error) });
 
-        Assert.Null(JudgeScenario.Of(state).Cause);
+        Assert.Null(ScenarioRules.Of(state).Cause);
     }
 
     [Fact]
@@ -119,7 +119,7 @@ public sealed class WrongClockTests
 
         Assert.Equal(
             "Nothing is monitored until a standby Zabbix server takes over. Also: etcd-1 does not answer",
-            JudgeScenario.Of(state).Title);
+            ScenarioRules.Of(state).Title);
     }
 
     private static DeploymentState WithoutValues(int minutes) =>

@@ -42,7 +42,7 @@ public sealed class ZabbixLoginAdviceTests
 
     private static ServiceError ErrorOf(string record) => ZabbixServerLog.ErrorIn($" 7:20260314:020000.123 {record}")!;
 
-    private static DrScenario ScenarioOf(ServiceError error) => JudgeScenario.Of(
+    private static DrScenario ScenarioOf(ServiceError error) => ScenarioRules.Of(
         new SampleDeployment { Stopped = ["zbx-siteB"] }
             .Where(all => all with { Topology = all.Topology with { Pooler = new() } })
             .WithService("zbx-siteB", service => service with { ActiveState = "active", Error = new(error) }));

@@ -24,8 +24,8 @@ public sealed class ZabbixUpgradeTests
     public void A_server_that_does_not_fit_is_never_started_unasked(
         string release, string schema, string title, string decision)
     {
-        var cluster = JudgeScenario.Of(With(With(s_down, A, release, schema), B, release, schema));
-        var single = JudgeScenario.Of(With(SingleServer(), SampleServer.Host, release, schema));
+        var cluster = ScenarioRules.Of(With(With(s_down, A, release, schema), B, release, schema));
+        var single = ScenarioRules.Of(With(SingleServer(), SampleServer.Host, release, schema));
 
         Assert.All([cluster, single], scenario =>
         {
@@ -40,7 +40,7 @@ public sealed class ZabbixUpgradeTests
     [Fact]
     public void The_server_that_fits_is_started_first()
     {
-        var scenario = JudgeScenario.Of(With(With(s_down, A, New, "6.0"), B, Old, "6.0"));
+        var scenario = ScenarioRules.Of(With(With(s_down, A, New, "6.0"), B, Old, "6.0"));
 
         Assert.Matches($"{B}.*systemctl start", $"{scenario.Title} {scenario.Next}");
         Assert.Matches($"{A} has version 7.0.22.*upgrades the database", scenario.Note);
@@ -49,7 +49,7 @@ public sealed class ZabbixUpgradeTests
     [Fact]
     public void An_upgraded_standby_is_not_started()
     {
-        var scenario = JudgeScenario.Of(With(new SampleDeployment { Stopped = [B] }, B, New, "6.0"));
+        var scenario = ScenarioRules.Of(With(new SampleDeployment { Stopped = [B] }, B, New, "6.0"));
 
         Assert.Equal($"The Zabbix server on {B} has version 7.0.22, but the database has 6.0", scenario.Title);
         Assert.Equal("Get-DrScenario", scenario.Next);
@@ -62,7 +62,7 @@ public sealed class ZabbixUpgradeTests
     {
         var state = With(With(s_down, A, Old, "6.3"), B, New, "6.3", "active", hasLog ? Upgrading() : "");
 
-        var scenario = JudgeScenario.Of(state);
+        var scenario = ScenarioRules.Of(state);
 
         Assert.Matches($"{B} is upgrading the database: {progress}", scenario.Title);
         Assert.StartsWith("Wait.", scenario.Decision, StringComparison.Ordinal);
@@ -74,7 +74,7 @@ public sealed class ZabbixUpgradeTests
     [InlineData("active")]
     public void A_failed_patch_is_quoted_with_its_detail(string unit)
     {
-        var scenario = JudgeScenario.Of(With(With(s_down, A, New, "6.1"), B, New, "6.1", unit, Recorded("view")));
+        var scenario = ScenarioRules.Of(With(With(s_down, A, New, "6.1"), B, New, "6.1", unit, Recorded("view")));
 
         Assert.Contains("stopped halfway", scenario.Title, StringComparison.Ordinal);
         Assert.Matches("patch 06010097.*cannot drop column lastaccess.*DETAIL:  view report_a", scenario.Cause);
@@ -85,7 +85,7 @@ public sealed class ZabbixUpgradeTests
     [InlineData("timescale-too-old", "Upgrade TimescaleDB. AllowUnsupportedDBVersions does not help")]
     public void A_refused_version_has_its_own_remedy(string log, string decision) => Assert.Matches(
         decision,
-        JudgeScenario.Of(With(SingleServer(), SampleServer.Host, Old, "6.0", "failed", Recorded(log))).Decision);
+        ScenarioRules.Of(With(SingleServer(), SampleServer.Host, Old, "6.0", "failed", Recorded(log))).Decision);
 
     [Theory]
     [InlineData("view", New, "6.1", true)]

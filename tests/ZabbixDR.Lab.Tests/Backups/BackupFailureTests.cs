@@ -52,7 +52,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_pgBackRest_on_the_other_node_is_reported_and_can_be_waited_for_in_bounded_time()
     {
         var leader = await fixture.Lab.LeaderAsync();
@@ -133,7 +133,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_set_whose_WAL_never_came_is_not_called_a_backup_though_pgBackRest_does()
     {
         var leader = await fixture.Lab.LeaderAsync();
@@ -167,7 +167,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
 
     // A dead address costs its grace on each look.
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_node_that_cannot_be_asked_does_not_keep_the_other_from_its_backup()
     {
         var leader = await fixture.Lab.LeaderAsync();
@@ -186,7 +186,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     }
 
     [Theory]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_repository_that_is_not_there_is_reported_and_nothing_is_written_in_its_place(
@@ -307,7 +307,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
 
     // pgBackRest's own patience is most of it.
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_silent_object_store_is_reported_in_time_and_does_not_hide_the_other_repository()
     {
         var leader = await fixture.Lab.LeaderAsync();
@@ -375,7 +375,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_repository_that_fills_up_is_reported_and_the_sets_before_it_stay()
     {
         var leader = await fixture.Lab.LeaderAsync();
@@ -406,7 +406,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task WAL_that_does_not_reach_the_repository_ends_the_backup_in_time_and_makes_no_set()
     {
         var leader = await fixture.Lab.LeaderAsync();
@@ -436,7 +436,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Old_sets_that_cannot_be_expired_are_reported_with_the_new_one_that_was_made()
     {
         var leader = await fixture.Lab.LeaderAsync();
@@ -466,7 +466,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
 
     // The reference deployment has no data checksums.
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestRun.GenerationTrait, "plain")]
     public async Task A_database_with_a_damaged_page_gives_an_error_that_names_the_file_and_the_last_valid_set_stays()
     {

@@ -9,7 +9,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
     private const string Survival = "Test-DrSurvival | Where-Object Id -eq site.A | Format-List Status, Finding";
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_failover_gets_past_a_mount_that_hangs_and_no_confirmed_row_is_lost()
     {
         await ConnectAsync(AtSiteA());
@@ -21,7 +21,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_failover_gets_past_a_repository_that_can_be_listed_but_not_read()
     {
         const string BlockReads =
@@ -37,7 +37,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_failover_ends_the_calls_that_hang_although_the_repository_answers()
     {
         // Only the standby's calls get this configuration file, which is a pipe.
@@ -59,7 +59,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task With_the_restore_command_of_the_module_Patroni_fails_over_by_itself()
     {
         await ConnectAsync(AtSiteA());
@@ -78,7 +78,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_timeline_number_that_another_server_has_used_is_found_and_left_by_the_advice()
     {
         const string Check = "Test-DrReadiness recovery.timeline | Format-List Status, Finding, Remediation";
@@ -110,7 +110,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [ProgramFact("micromamba", "pwsh")]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_repository_that_hangs_hides_no_other_and_the_advice_leads_to_a_new_one()
     {
         const string Mounted = "path: /mnt/backup/pgbackrest }";
@@ -139,7 +139,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [ProgramFact("micromamba", "pwsh")]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_repository_that_hangs_keeps_neither_WAL_nor_backups_from_another_and_misses_no_WAL()
     {
         const string Check = "(Test-DrReadiness repository.archive-async).Status | Select-Object -Unique";
@@ -165,7 +165,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_recovery_to_an_archived_target_continues_while_archiving_fails()
     {
         await ConnectAsync(Lab.TopologyFile);
@@ -186,7 +186,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_recovery_whose_repository_was_unmounted_meanwhile_says_so_and_resumes_once_it_is_mounted()
     {
         const string UnmountAtStart =
@@ -211,7 +211,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_mount_that_only_fstab_names_is_advised_and_no_stanza_is_created_below_it()
     {
         await ConnectAsync(Lab.TopologyFile);

@@ -30,7 +30,7 @@ public sealed class KeepBackupTests(LabFixture fixture, ITestOutputHelper output
     }
 
     [ProgramFact("micromamba", "pwsh")]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Marks_and_their_expiry_work_in_a_bucket_with_Object_Lock()
     {
         await Lab.StartS3Async();

@@ -2,7 +2,7 @@ namespace ZabbixDR.Lab.Tests;
 
 [Collection(LabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "plain")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class MajorUpgradeTests(LabFixture fixture, ITestOutputHelper output) : StorageGround(fixture, output)
 {
     private const string UpgradeStanza = "Initialize-PgBackRestStanza -Upgrade";

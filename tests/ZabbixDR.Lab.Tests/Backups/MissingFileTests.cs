@@ -28,7 +28,7 @@ public sealed class MissingFileTests(LabFixture fixture) : RecoveryChain(fixture
     [Theory]
     [InlineData("systemctl start zabbixdr-lab-diff-backup || true")]
     [InlineData("runuser -u postgres -- pgbackrest --stanza=zabbix-cluster --type=diff backup")]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestRun.GenerationTrait, "plain")]
     public async Task The_advice_after_a_backup_of_the_damage_ends_with_every_row_on_both_servers(string backup)
     {
@@ -52,7 +52,7 @@ public sealed class MissingFileTests(LabFixture fixture) : RecoveryChain(fixture
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestRun.GenerationTrait, "plain")]
     public async Task A_repository_host_notices_the_file_and_its_next_backup_does_not_read_the_damaged_standby()
     {
@@ -71,7 +71,7 @@ public sealed class MissingFileTests(LabFixture fixture) : RecoveryChain(fixture
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestRun.GenerationTrait, "plain")]
     public async Task A_backup_from_a_standby_that_lost_a_file_leads_to_the_rebuild_of_that_standby()
     {
@@ -90,7 +90,7 @@ public sealed class MissingFileTests(LabFixture fixture) : RecoveryChain(fixture
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestRun.GenerationTrait, "plain")]
     public async Task A_site_is_rebuilt_from_a_new_backup_and_never_from_a_damaged_primary()
     {
@@ -113,7 +113,7 @@ public sealed class MissingFileTests(LabFixture fixture) : RecoveryChain(fixture
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestRun.GenerationTrait, "plain")]
     public async Task Tables_that_come_and_go_during_backups_raise_no_alarm(bool hasHost)
     {

@@ -3,7 +3,7 @@ namespace ZabbixDR.Lab.Tests;
 /// <summary>The repository on a hard NFS mount with root_squash. The PostgreSQL hosts are guests.</summary>
 [Collection(LabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "plain")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestMethod.MinutesTrait, "25")]
 public sealed class NfsTests(LabFixture fixture, ITestOutputHelper output) : StorageGround(fixture, output)
 {

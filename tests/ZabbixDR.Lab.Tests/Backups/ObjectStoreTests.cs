@@ -5,7 +5,7 @@ namespace ZabbixDR.Lab.Tests;
 /// <summary>The recoveries with MinIO as the only repository.</summary>
 [Collection(LabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "plain")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class ObjectStoreTests(LabFixture fixture, ITestOutputHelper output) : StorageGround(fixture, output)
 {
     private const string Protection = "Test-DrReadiness repository.protection | Format-List Status, Finding";

@@ -229,7 +229,7 @@ public sealed class PgBackRestConfigurationTests(LabFixture fixture)
     }
 
     [ProgramFact("micromamba")]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_second_repository_in_S3_gets_its_stanza_its_WAL_and_a_backup_and_the_first_stays()
     {
         await fixture.Lab.StartS3Async();
@@ -289,7 +289,7 @@ public sealed class PgBackRestConfigurationTests(LabFixture fixture)
     }
 
     [ProgramFact("micromamba")]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task With_S3_down_every_command_ends_in_the_time_that_the_caller_set()
     {
         // With a configuration of its own, so that archiving goes on.

@@ -48,7 +48,7 @@ public sealed class PgBackRestStanzaTests(LabFixture fixture)
     }
 
     [Theory]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [InlineData("s/^pg1-path=.*/pg1-path=\\/srv\\/elsewhere/", "DataDirectoryDiffers", ErrorCategory.InvalidOperation)]
     [InlineData("s/^pg1-port=.*/pg1-port=5999/", "PortDiffers", ErrorCategory.InvalidOperation)]
     [InlineData("s/^repo1-path=.*/repo1-path=\\/srv\\/empty/", "WalElsewhere", ErrorCategory.InvalidData)]
@@ -72,7 +72,7 @@ public sealed class PgBackRestStanzaTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Where_there_is_no_stanza_or_archiving_stands_still_that_is_reported()
     {
         var leader = await fixture.Lab.LeaderAsync();

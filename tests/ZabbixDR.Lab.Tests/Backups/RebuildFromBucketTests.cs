@@ -4,7 +4,7 @@ namespace ZabbixDR.Lab.Tests;
 
 [Collection(LabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "plain")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestMethod.MinutesTrait, "8")]
 public sealed class RebuildFromBucketTests(LabFixture fixture, ITestOutputHelper output)
     : StorageGround(fixture, output)

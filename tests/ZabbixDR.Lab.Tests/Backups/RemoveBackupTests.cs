@@ -56,7 +56,7 @@ public sealed class RemoveBackupTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Without_a_label_what_retention_no_longer_covers_goes_and_an_empty_pipeline_removes_nothing()
     {
         var leader = await fixture.Lab.LeaderAsync();
@@ -93,7 +93,7 @@ public sealed class RemoveBackupTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_set_that_pgBackRest_cannot_take_away_is_an_error()
     {
         var leader = await fixture.Lab.LeaderAsync();

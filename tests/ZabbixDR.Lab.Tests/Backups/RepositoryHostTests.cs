@@ -62,7 +62,7 @@ public sealed class RepositoryHostTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Its_pgBackRest_makes_the_stanza_backs_up_verifies_and_expires_and_the_servers_archive_through_it()
     {
         var leader = await fixture.Lab.LeaderAsync();
@@ -133,7 +133,7 @@ public sealed class RepositoryHostTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_stanza_waits_for_the_lock_that_a_push_of_WAL_holds_there_and_tells_where_it_is_when_it_stays()
     {
         const string archiveLock = "/tmp/pgbackrest/zabbix-cluster-archive-1.lock";
@@ -176,7 +176,7 @@ public sealed class RepositoryHostTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Its_configuration_is_wiped_and_comes_back_and_the_servers_archive_through_it()
     {
         Run("Install-PgBackRestConfiguration -Merge");
@@ -202,7 +202,7 @@ public sealed class RepositoryHostTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task The_cluster_is_recovered_from_it_while_it_is_in_use()
     {
         Run("Install-PgBackRestConfiguration -Merge; Initialize-PgBackRestStanza; "

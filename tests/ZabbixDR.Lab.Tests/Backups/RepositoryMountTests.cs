@@ -103,7 +103,7 @@ public sealed class RepositoryMountTests(LabFixture fixture)
     }
 
     [Theory]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [InlineData(
         "{ type: posix, path: /backup/second, mount: /backup/second, device: /dev/no-such, fileSystem: ext4, "
             + "mountOptions: defaults }",

@@ -92,7 +92,7 @@ public sealed class RepositoryTests(LabFixture fixture, RepositoryCopy copy) : I
     }
 
     [Theory]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [InlineData(
         "flip backup/zabbix-cluster/$1/backup.manifest 2000; flip backup/zabbix-cluster/$1/backup.manifest.copy 2000",
         "-Full",
@@ -112,7 +112,7 @@ public sealed class RepositoryTests(LabFixture fixture, RepositoryCopy copy) : I
 
     // pgBackRest tries again for a quarter of a minute what it cannot open.
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_segment_that_may_not_be_read_and_one_that_is_cut_short_are_named()
     {
         await copy.RenewAsync(
@@ -140,7 +140,7 @@ public sealed class RepositoryTests(LabFixture fixture, RepositoryCopy copy) : I
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task WAL_that_waits_on_the_primary_is_reported_as_late()
     {
         var folder = Path.Combine(fixture.Lab.SharedRepositoryFolder, "archive", "zabbix-cluster", "archive.info");

@@ -45,7 +45,7 @@ public sealed class TlsRepositoryTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_backup_does_not_wait_for_the_server_of_a_lost_site()
     {
         await Lab.KillAsync("B");
@@ -59,7 +59,7 @@ public sealed class TlsRepositoryTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_drill_with_a_tablespace_passes_on_a_scratch_node_and_on_a_standby()
     {
         const string Scratch = "zbx-siteB";

@@ -66,7 +66,7 @@ public sealed class WalArchivingTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Archiving_that_was_off_is_on_after_one_command_and_a_second_one_changes_nothing()
     {
         await TurnOffAsync();
@@ -87,7 +87,7 @@ public sealed class WalArchivingTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task After_a_switchover_the_old_leader_restarts_and_pgBackRest_can_create_a_replica()
     {
         await TurnOffAsync();
@@ -124,7 +124,7 @@ public sealed class WalArchivingTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Theory]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [InlineData("restore_command: pgbackrest --stanza=zabbix-cluster archive-get %f %p")]
     [InlineData("recovery_target_timeline: latest")]
     public async Task The_standby_gets_the_limited_restore_command_beside_a_recovery_parameter(string parameter)
@@ -140,7 +140,7 @@ public sealed class WalArchivingTests(LabFixture fixture) : IAsyncLifetime
 
     // Many guides put these settings into the file.
     [Theory]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [InlineData("s/^    shared_buffers:/    archive_timeout: 0\\n&/", "postgresql.parameters.archive_timeout: 0")]
     [InlineData("$ a postgresql: [", "is not valid YAML")]
     public async Task Settings_in_patroni_yml_that_prevent_archiving_are_named_and_nothing_is_changed(

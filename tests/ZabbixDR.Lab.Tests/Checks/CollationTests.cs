@@ -4,7 +4,7 @@ namespace ZabbixDR.Lab.Tests;
 
 [Collection(LabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "plain")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class CollationTests(LabFixture fixture, ITestOutputHelper output) : StorageGround(fixture, output)
 {
     // The index gets another order than its collation, as after an upgrade of the library.

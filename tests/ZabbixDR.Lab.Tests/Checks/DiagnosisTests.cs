@@ -114,7 +114,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
     }
 
     [ProgramFact("micromamba")]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task What_a_store_has_against_a_node_is_reported_by_its_cause()
     {
         await using var kept = await NodeFileKept.OfAsync(fixture.Lab, Configuration, "pg-siteA", "pg-siteB");
@@ -183,7 +183,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task An_archiver_that_fails_names_the_stop_that_it_follows_from()
     {
         var leader = await fixture.Lab.LeaderAsync();
@@ -236,7 +236,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
 
     // pgbackrest info asks a store that is away again and again, some 50 s.
     [ProgramFact("micromamba")]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_stanza_that_cannot_be_read_names_the_store_that_it_follows_from()
     {
         await using var kept = await NodeFileKept.OfAsync(fixture.Lab, Configuration, "pg-siteA", "pg-siteB");
@@ -253,7 +253,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
     }
 
     [ProgramFact("micromamba")]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_clock_that_is_far_from_the_stores_is_reported()
     {
         await using var kept = await NodeFileKept.OfAsync(fixture.Lab, Configuration, "pg-siteA", "pg-siteB");
@@ -282,7 +282,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task An_archiver_that_is_off_or_has_another_command_is_reported()
     {
         const string Lab =

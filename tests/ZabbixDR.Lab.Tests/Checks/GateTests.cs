@@ -34,7 +34,7 @@ public sealed class GateTests(LabFixture fixture, ITestOutputHelper output) : IC
     }
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait("Generation", "reference")]
     public async Task The_gate_is_red_for_each_broken_point_of_the_checklist()
     {

@@ -3,7 +3,7 @@ namespace ZabbixDR.Lab.Tests;
 /// <summary>Each verdict about a pooler is compared with what the real PgBouncer then does.</summary>
 [Collection(LabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "reference")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class PoolerTests(LabFixture fixture) : IAsyncLifetime
 {
     private const string Standby = "pg-siteB";

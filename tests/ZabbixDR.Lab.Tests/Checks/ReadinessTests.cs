@@ -147,7 +147,7 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task What_the_next_failure_would_need_fails_beforehand()
     {
         var standby = await fixture.Lab.LeaderAsync() == "pg-siteA" ? "pg-siteB" : "pg-siteA";
@@ -177,7 +177,7 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task WAL_that_is_archived_during_the_checks_is_not_taken_for_missing()
     {
         var leader = await fixture.Lab.LeaderAsync();
@@ -344,7 +344,7 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_synchronous_standby_that_is_stopped_fails_and_the_primary_passes_alone()
     {
         var leader = await fixture.Lab.LeaderAsync();
@@ -369,7 +369,7 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_member_of_etcd_without_power_is_an_error_with_its_reason_and_the_others_pass()
     {
         await fixture.Lab.KillAsync("etcd-3");
@@ -392,7 +392,7 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Without_a_majority_of_etcd_the_member_that_is_left_and_the_primary_fail()
     {
         var failsafe = fixture.Lab.Plan.Generation.IsReference ? "true" : "null";

@@ -45,7 +45,7 @@ public sealed class TopologyComparisonTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_service_that_is_down_and_a_file_that_is_gone_are_reported_of_their_node_alone()
     {
         // Some packages bring an example as the second one.

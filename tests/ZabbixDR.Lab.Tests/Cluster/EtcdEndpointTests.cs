@@ -60,7 +60,7 @@ public sealed class EtcdEndpointTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_member_that_is_full_is_unhealthy_with_its_alarm_and_its_quota()
     {
         await SetQuotaAsync("65536");
@@ -93,7 +93,7 @@ public sealed class EtcdEndpointTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_leader_without_power_is_unreachable_and_costs_only_its_own_limit()
     {
         var topology = fixture.TopologyWith("user: zabbixdr", "user: zabbixdr\n  connectTimeout: 3");

@@ -82,7 +82,7 @@ public sealed class EtcdMemberTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Without_a_quorum_the_one_that_is_left_still_tells_them()
     {
         await WithStoppedAsync(["etcd-2", "etcd-3"], () =>

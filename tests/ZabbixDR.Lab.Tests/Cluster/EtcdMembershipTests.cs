@@ -98,7 +98,7 @@ public sealed class EtcdMembershipTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Without_a_quorum_nothing_is_tried()
     {
         await Task.WhenAll(SystemctlAsync("stop", "etcd-2"), SystemctlAsync("stop", "etcd-3"));

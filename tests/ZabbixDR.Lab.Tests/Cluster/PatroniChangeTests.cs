@@ -124,7 +124,7 @@ public sealed class PatroniChangeTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task What_waits_for_a_restart_is_named_and_done_replica_first_and_the_leader_only_where_it_is_meant()
     {
         var (leader, replica) = (await fixture.Lab.LeaderAsync(), await ReplicaAsync());
@@ -182,7 +182,7 @@ public sealed class PatroniChangeTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_replica_is_made_anew_and_the_leader_never()
     {
         var (leader, replica) = (await fixture.Lab.LeaderAsync(), await ReplicaAsync());
@@ -230,7 +230,7 @@ public sealed class PatroniChangeTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_pause_is_seen_by_every_member_and_ends_so_too()
     {
         try
@@ -273,7 +273,7 @@ public sealed class PatroniChangeTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task The_lead_is_handed_over_and_the_old_leader_follows_and_one_that_cannot_take_over_is_refused()
     {
         var (leader, replica) = (await fixture.Lab.LeaderAsync(), await ReplicaAsync());

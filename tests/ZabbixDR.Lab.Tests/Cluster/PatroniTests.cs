@@ -37,7 +37,7 @@ public sealed class PatroniTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_stopped_Patroni_on_one_node_is_shown_and_hides_nothing_else()
     {
         var replica = await ReplicaAsync();
@@ -106,7 +106,7 @@ public sealed class PatroniTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task When_the_leader_dies_the_standby_is_read_with_a_warning_and_then_shown_as_the_new_leader()
     {
         var topology = fixture.TopologyWith("user: zabbixdr", "user: zabbixdr\n  connectTimeout: 3");
@@ -141,7 +141,7 @@ public sealed class PatroniTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Without_etcd_the_members_own_words_are_shown_and_it_is_said_that_nobody_read_the_DCS()
     {
         string[] etcd = ["etcd-1", "etcd-2", "etcd-3"];

@@ -52,7 +52,7 @@ public sealed class PgStatusTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_standby_is_as_the_primary_and_its_own_receiver_have_it_and_one_that_is_away_leaves_its_slot()
     {
         var leader = await fixture.Lab.LeaderAsync();

@@ -2,7 +2,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>Standbys that Patroni alone never brings back.</summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class StuckStandbyTests(LabFixture fixture) : IAsyncLifetime
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("zabbixdr-stuck-").FullName;

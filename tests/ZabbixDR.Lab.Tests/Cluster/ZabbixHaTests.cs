@@ -134,7 +134,7 @@ public sealed class ZabbixHaTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Where_PostgreSQL_is_stopped_on_every_node_each_is_named_with_what_was_found()
     {
         var leader = await fixture.Lab.LeaderAsync();

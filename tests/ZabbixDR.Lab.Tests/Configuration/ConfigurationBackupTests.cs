@@ -108,7 +108,7 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_node_without_power_is_an_error_and_the_archive_of_the_others_says_partial()
     {
         var topology = fixture.TopologyWith("user: zabbixdr", "user: zabbixdr\n  connectTimeout: 8");
@@ -127,7 +127,7 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_node_that_loses_its_power_while_it_is_read_costs_its_own_files_alone()
     {
         await ShellAsync(Host, $"truncate -s 20G {BigFile}");
@@ -148,7 +148,7 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_node_whose_sshd_hangs_while_it_is_read_is_abandoned()
     {
         await ShellAsync(Host, $"truncate -s 20G {BigFile}");
@@ -170,7 +170,7 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_tar_that_is_killed_on_the_node_leaves_no_half_of_it_in_the_archive()
     {
         await ShellAsync(Host, $"truncate -s 20G {BigFile}");
@@ -216,7 +216,7 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_file_that_changes_while_it_is_read_makes_the_archive_partial_and_not_corrupt()
     {
         await ShellAsync(
@@ -437,7 +437,7 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Old_archives_go_also_after_a_partial_backup_and_the_last_complete_one_stays()
     {
         const string Main = "/etc/zabbix/zabbix_server.conf";
@@ -462,7 +462,7 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Host_keys_are_in_the_archive_only_if_asked_for()
     {
         const string Command = "param($d) Backup-DrConfiguration -Directory $d";

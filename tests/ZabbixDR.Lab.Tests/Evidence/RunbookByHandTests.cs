@@ -6,7 +6,7 @@ namespace ZabbixDR.Lab.Tests;
 /// </summary>
 [Collection(LabTestGroup.Name)]
 [Trait(TestMethod.MinutesTrait, "15")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestRun.GenerationTrait, "reference")]
 public sealed class RunbookByHandTests(LabFixture fixture, ITestOutputHelper output) : IAsyncLifetime
 {

@@ -36,7 +36,7 @@ public sealed class RunbookTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task The_printed_recoveries_stop_at_a_changed_segment_before_they_restore()
     {
         const string ChangeSegment =

@@ -67,7 +67,7 @@ public sealed class MonitoringTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Results_reach_whichever_server_is_active_with_certificates_and_through_SSH()
     {
         const string Make =
@@ -129,7 +129,7 @@ public sealed class MonitoringTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_missing_host_is_named_at_once_and_that_of_somebody_else_is_left_alone()
     {
         Assert.Equal("MonitoringNotInstalled", FailureOf(_host.Topology()));

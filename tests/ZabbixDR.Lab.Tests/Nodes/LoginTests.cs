@@ -32,7 +32,7 @@ public sealed class LoginTests(LabFixture fixture) : IAsyncLifetime
         string name, string options) => LogInWithAsync(name, options);
 
     [Theory]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [InlineData("ecdsa256", "-t ecdsa -b 256")]
     [InlineData("ecdsa384", "-t ecdsa -b 384")]
     [InlineData("rsa", "-t rsa -b 2048")]

@@ -22,7 +22,7 @@ public sealed class NodeTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_node_without_power_is_unreachable_and_costs_only_its_own_limit()
     {
         var topology = fixture.TopologyWith("user: zabbixdr", "user: zabbixdr\n  connectTimeout: 3");

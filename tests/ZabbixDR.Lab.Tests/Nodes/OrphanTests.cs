@@ -39,7 +39,7 @@ public sealed class OrphanTests(LabFixture fixture, WatcherRights rights) : ICla
         EndsAsync(login);
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public Task A_command_of_a_login_that_may_do_nothing_more_ends_too() => EndsAsync(WatcherRights.User);
 
     private async Task EndsAsync(string login)

@@ -2,7 +2,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>The runbooks of each version run as they are, in a real PowerShell, and leave a readable log.</summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper output) : IAsyncLifetime
 {
     private static readonly string s_module = Path.GetDirectoryName(ModuleSession.Manifest)!;

@@ -81,7 +81,7 @@ public sealed class PipedInputTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public void A_changing_command_changes_what_the_pipeline_names_and_nothing_else()
     {
         var inputs = _session.Run(Inputs).Require().Output;

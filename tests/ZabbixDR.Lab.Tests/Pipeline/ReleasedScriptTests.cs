@@ -35,7 +35,7 @@ public sealed class ReleasedScriptTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task The_scripts_of_the_demo_prepare_and_back_up_the_deployment_and_bring_back_a_table()
     {
         const string Count = $"SELECT count(*) FROM {Demo.Table}";

@@ -40,7 +40,7 @@ public sealed class ChaosTests(LabFixture fixture, ITestOutputHelper output) : I
     }
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public Task A_paused_strict_cluster_fails_over_to_a_standby_that_its_tag_bars()
     {
         string[] names = ["synchronous_mode_strict=true", "nofailover: true at the other site", "paused"];
@@ -53,7 +53,7 @@ public sealed class ChaosTests(LabFixture fixture, ITestOutputHelper output) : I
     }
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public Task A_failover_does_not_wait_for_a_lost_standby_that_was_named_by_hand()
     {
         var plan = ChaosPlan.Draw(Seed, failures: 0) with

@@ -1,7 +1,7 @@
 namespace ZabbixDR.Lab.Tests;
 
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class ClusterDefaultsTests(LabFixture fixture) : RecoveryChain(fixture)
 {
     [Fact]

@@ -2,7 +2,7 @@ namespace ZabbixDR.Lab.Tests;
 
 [Collection(LabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "plain")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class ClusterSettingsTests(LabFixture fixture) : UserSettingsChain(fixture)
 {
     [Fact]

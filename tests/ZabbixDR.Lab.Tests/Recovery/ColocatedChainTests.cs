@@ -2,7 +2,7 @@ namespace ZabbixDR.Lab.Tests;
 
 [Collection(LabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "colocated")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestMethod.MinutesTrait, "15")]
 public sealed class ColocatedChainTests(LabFixture fixture) : RecoveryChain(fixture)
 {

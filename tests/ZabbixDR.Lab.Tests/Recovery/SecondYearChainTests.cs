@@ -5,7 +5,7 @@ namespace ZabbixDR.Lab.Tests;
 /// change. Each recovery keeps every confirmed row, or is refused with advice that leads to that end.
 /// </summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestRun.GenerationTrait, "plain")]
 [Trait(TestMethod.MinutesTrait, "20")]
 public sealed class SecondYearChainTests(LabFixture fixture) : RecoveryChain(fixture)

@@ -11,7 +11,7 @@ public sealed class SingleServerYearsTests(LabFixture fixture) : SingleServerReb
     private string Runbook => Path.Combine(Path.GetDirectoryName(TopologyFile)!, "runbook");
 
     [ProgramFact("micromamba")]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestMethod.MinutesTrait, "10")]
     public async Task A_kept_backup_outlives_a_major_upgrade_and_the_server_is_rolled_back_to_it()
     {

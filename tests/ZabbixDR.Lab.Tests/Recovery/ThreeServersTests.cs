@@ -2,7 +2,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>A deployment of three PostgreSQL nodes: a lab of its own, in a session of its own.</summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestMethod.MinutesTrait, "10")]
 public sealed class ThreeServersTests(LabFixture fixture) : IDisposable
 {

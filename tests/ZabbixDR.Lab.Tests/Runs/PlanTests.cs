@@ -70,7 +70,7 @@ public sealed class PlanTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_plan_is_saved_and_run_once()
     {
         var planned = Assert.Single(
@@ -101,7 +101,7 @@ public sealed class PlanTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_plan_that_no_longer_fits_is_refused_with_every_difference()
     {
         Run(Lab.TopologyFile, $"{Make} -OutFile $plan").Require();

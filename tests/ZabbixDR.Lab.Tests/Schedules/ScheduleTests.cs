@@ -26,7 +26,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task The_primary_backs_up_when_its_timer_says_so_also_after_a_switchover()
     {
         UseSchedule("full-backup: never, verify: never, diff-backup: \"*:*:0/20\"");
@@ -53,7 +53,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_held_lock_and_another_backup_put_a_job_off_and_a_job_keeps_recoveries_away()
     {
         Run("Install-DrSchedule pg-site*");
@@ -140,7 +140,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_piped_job_is_removed_and_comes_back_and_the_others_stay()
     {
         Run("Install-DrSchedule pg-site*");
@@ -212,7 +212,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public Task What_works_only_in_a_session_is_named_before_the_installation() => OnManagementHostAsync(async () =>
     {
         await _management.AddToTopologyAsync("monitoring: { hook: no-such-hook now, heartbeat: vault:it's }");
@@ -230,7 +230,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
     });
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public Task A_management_host_runs_the_jobs_that_need_the_module() => OnManagementHostAsync(async () =>
     {
         await InstallJobAsync("\"*:*:0/20\"");
@@ -245,7 +245,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
     });
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public Task A_management_host_without_systemd_runs_them_with_cron() => OnManagementHostAsync(async () =>
     {
         // As sd_booted(3) sees it. systemd's files are back before it is asked again.

@@ -8,7 +8,7 @@ namespace ZabbixDR.Lab.Tests;
 /// over theirs included.
 /// </summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class CanaryExtendedTests(LabFixture fixture) : IAsyncLifetime
 {
     private const string Host = "zbx-siteB";

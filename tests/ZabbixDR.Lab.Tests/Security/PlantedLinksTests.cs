@@ -24,7 +24,7 @@ public sealed class PlantedLinksTests(LabFixture fixture) : IAsyncLifetime
     public async ValueTask DisposeAsync() => await Lab.WaitHealthyAsync();
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_configuration_and_a_drill_lead_root_to_no_file_of_its_own()
     {
         await using var kept = await NodeFileKept.OfAsync(Lab, Configuration, s_servers);
@@ -39,7 +39,7 @@ public sealed class PlantedLinksTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Nor_do_recoveries_of_etcd_and_of_the_database()
     {
         var folder = Directory.CreateTempSubdirectory("zabbixdr-links-").FullName;

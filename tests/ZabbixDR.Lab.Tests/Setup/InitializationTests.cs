@@ -4,7 +4,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>Initialize-DrDeployment on a cluster. The chain of a single server begins with it too.</summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestRun.GenerationTrait, "plain")]
 [Trait(TestMethod.MinutesTrait, "9")]
 public sealed class InitializationTests(LabFixture fixture) : RecoveryChain(fixture)

@@ -52,7 +52,7 @@ public sealed class NewTopologyTests : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public void What_was_discovered_works_with_its_secrets_and_each_wrong_one_is_named()
     {
         var found = Found(FromNode("10.77.2.22").Require());
@@ -104,7 +104,7 @@ public sealed class NewTopologyTests : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestRun.GenerationTrait, "plain")]
     public async Task Where_etcd_advertises_a_port_for_HTTP_alone_both_ports_are_found_and_used()
     {
@@ -138,7 +138,7 @@ public sealed class NewTopologyTests : IDisposable
     // As Patroni reads it: TLS merged in from another place, the paths from a second file, the name from
     // the unit's environment.
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_configuration_in_several_files_with_merged_mappings_is_read_whole()
     {
         await _fixture.Lab.ExecCheckedAsync("pg-siteB", "sh", "-ec", """

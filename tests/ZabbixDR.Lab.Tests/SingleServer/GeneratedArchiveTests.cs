@@ -27,7 +27,7 @@ public sealed class GeneratedArchiveTests(LabFixture fixture, ITestOutputHelper 
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestMethod.MinutesTrait, "10")]
     public async Task A_recovery_has_every_commit_of_its_history_or_stops(int seed)
     {

@@ -9,7 +9,7 @@ namespace ZabbixDR.Lab.Tests;
 /// </summary>
 [Collection(LabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "single-old")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestMethod.MinutesTrait, "5")]
 public sealed class OldServerRebuildTests(LabFixture fixture, ITestOutputHelper output) : IAsyncLifetime
 {

@@ -4,7 +4,7 @@ namespace ZabbixDR.Lab.Tests;
 public sealed class SingleServerAcceptanceTests(LabFixture fixture) : SingleServerRebuildChain(fixture)
 {
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestMethod.MinutesTrait, "3")]
     public async Task An_unlogged_table_fails_readiness_and_the_drill_and_a_recovery_needs_consent()
     {
@@ -13,7 +13,7 @@ public sealed class SingleServerAcceptanceTests(LabFixture fixture) : SingleServ
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestMethod.MinutesTrait, "3")]
     public async Task A_set_in_which_a_drill_finds_lost_rows_is_used_only_if_it_is_named()
     {
@@ -23,7 +23,7 @@ public sealed class SingleServerAcceptanceTests(LabFixture fixture) : SingleServ
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestMethod.MinutesTrait, "5")]
     public async Task Damage_and_lost_commits_stop_the_recovery_and_the_advice_leads_to_service()
     {
@@ -35,7 +35,7 @@ public sealed class SingleServerAcceptanceTests(LabFixture fixture) : SingleServ
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestMethod.MinutesTrait, "5")]
     public async Task A_recovery_that_has_failed_is_not_advised_again()
     {
@@ -48,7 +48,7 @@ public sealed class SingleServerAcceptanceTests(LabFixture fixture) : SingleServ
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestMethod.MinutesTrait, "2")]
     public async Task A_second_rebuild_has_the_commits_that_the_first_one_has_saved()
     {
@@ -58,7 +58,7 @@ public sealed class SingleServerAcceptanceTests(LabFixture fixture) : SingleServ
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestMethod.MinutesTrait, "2")]
     public async Task A_rebuild_stops_where_the_WAL_ends_before_the_last_archived_commit()
     {

@@ -9,7 +9,7 @@ public sealed class SingleServerAdviceTests(LabFixture fixture, ITestOutputHelpe
     private string AsOwner => $"cd /; runuser -u postgres -- {Lab.HostPaths.PostgresPrograms}";
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestMethod.MinutesTrait, "5")]
     public async Task The_advice_has_the_parameters_that_the_recovery_needs_or_the_step_before_it()
     {

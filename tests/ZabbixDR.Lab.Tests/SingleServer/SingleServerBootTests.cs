@@ -3,7 +3,7 @@ namespace ZabbixDR.Lab.Tests;
 /// <summary>The module runs as root on the server, so all jobs start when that host boots.</summary>
 [Collection(LabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "single")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestMethod.MinutesTrait, "3")]
 public sealed class SingleServerBootTests(LabFixture fixture) : IAsyncLifetime
 {

@@ -36,7 +36,7 @@ public sealed partial class SingleServerChainTests(LabFixture fixture) : SingleS
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestMethod.MinutesTrait, "10")]
     public async Task Each_recovery_runs_unaided_and_every_confirmed_row_is_accounted_for()
     {

@@ -13,7 +13,7 @@ public sealed class SingleServerChaosTests(LabFixture fixture, ITestOutputHelper
     public Task The_advice_of_a_seed_leads_to_service() => RunAsync(63, "Restore-PgPointInTime");
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestMethod.MinutesTrait, "5")]
     public async Task The_advice_leads_to_service_after_faults_by_hand_and_second_faults()
     {
@@ -24,7 +24,7 @@ public sealed class SingleServerChaosTests(LabFixture fixture, ITestOutputHelper
     }
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestMethod.MinutesTrait, "15")]
     public async Task The_module_is_right_about_each_cell_of_a_single_server()
     {

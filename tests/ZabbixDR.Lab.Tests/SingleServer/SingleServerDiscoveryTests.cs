@@ -52,7 +52,7 @@ public sealed class SingleServerDiscoveryTests(LabFixture fixture) : SingleServe
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task The_backups_of_an_earlier_installation_and_the_repository_of_another_stanza_stay()
     {
         const string Command = "Initialize-DrDeployment /mnt/backup/pgbackrest";

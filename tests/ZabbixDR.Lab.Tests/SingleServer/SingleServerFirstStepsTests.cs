@@ -19,7 +19,7 @@ public sealed class SingleServerFirstStepsTests(LabFixture fixture) : SingleServ
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task The_search_names_drops_before_between_and_after_rewrites_of_the_catalogs()
     {
         await AdoptServerAsync();

@@ -8,7 +8,7 @@ public sealed class SingleServerHistoryTests(LabFixture fixture) : SingleServerR
     private string Data => Lab.HostPaths.PostgresData;
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task The_WAL_that_an_abandoned_run_has_saved_does_not_hide_newer_WAL()
     {
         await BeginAsync();
@@ -65,7 +65,7 @@ public sealed class SingleServerHistoryTests(LabFixture fixture) : SingleServerR
     }
 
     [Theory]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [InlineData(0, false, "")]
     [InlineData(6, false, "-InPlace")]
     [InlineData(6, true, "")]
@@ -104,7 +104,7 @@ public sealed class SingleServerHistoryTests(LabFixture fixture) : SingleServerR
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task An_instance_that_was_created_anew_is_not_taken_for_an_upgrade()
     {
         await BeginAsync();

@@ -5,7 +5,7 @@ public sealed class SingleServerMissingFileTests(LabFixture fixture) : SingleSer
     [Theory]
     [InlineData("for job in diff full full; do /usr/local/libexec/*.pgbackrest $job-backup && exit 1; done; :")]
     [InlineData("for n in 1 2; do runuser -u postgres -- pgbackrest --stanza=zabbix --type=diff backup; done")]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task After_backups_that_lack_a_file_the_advised_recovery_takes_the_intact_set(string backups)
     {
         await QueryAsync(

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>The data is that of a real Zabbix 6.0, and the host gets the lab's newer packages.</summary>
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class SingleServerNewerZabbixTests(LabFixture fixture) : SingleServerRebuildChain(fixture)
 {
     private const string Kept = "Get-PgBackRestBackup | Where-Object KeepReason -like 'before-upgrade*'";

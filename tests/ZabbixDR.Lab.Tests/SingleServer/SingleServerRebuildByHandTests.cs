@@ -5,7 +5,7 @@ namespace ZabbixDR.Lab.Tests;
 /// recover from it.
 /// </summary>
 [Trait(TestRun.GenerationTrait, "single")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestMethod.MinutesTrait, "4")]
 public sealed class SingleServerRebuildByHandTests(LabFixture fixture, ITestOutputHelper output)
     : SingleServerRebuildChain(fixture)

@@ -14,7 +14,7 @@ public sealed class SingleServerRebuildOnVolumesTests(LabFixture fixture, ITestO
     private bool IsDebian => Unit.Contains('@');
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Data_that_continues_the_archive_is_started_with_its_last_commits()
     {
         await LinkWalAsync(moveData: true);
@@ -49,7 +49,7 @@ public sealed class SingleServerRebuildOnVolumesTests(LabFixture fixture, ITestO
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_backup_takes_the_place_of_data_that_is_lost_damaged_or_old_and_no_row_is_lost()
     {
         await LinkWalAsync(moveData: false);
@@ -76,7 +76,7 @@ public sealed class SingleServerRebuildOnVolumesTests(LabFixture fixture, ITestO
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_rebuild_that_a_test_restore_has_stopped_is_continued_along_the_servers_timeline()
     {
         BeginBackups();
@@ -121,7 +121,7 @@ public sealed class SingleServerRebuildOnVolumesTests(LabFixture fixture, ITestO
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Data_is_kept_aside_if_its_wal_is_lost_or_a_time_is_named()
     {
         await LinkWalAsync(moveData: true);

@@ -2,7 +2,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>The rebuilds that the chain of recoveries does not have. These tests also hold with two hosts.</summary>
 [Trait(TestRun.GenerationTrait, "single")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestMethod.MinutesTrait, "4")]
 public sealed class SingleServerRebuildTests(LabFixture fixture) : SingleServerRebuildChain(fixture)
 {

@@ -2,7 +2,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>An outdated topology and an outdated archive, on a repository without kept backups.</summary>
 [Trait(TestRun.GenerationTrait, "single")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestMethod.MinutesTrait, "3")]
 public sealed class SingleServerRetentionTests(LabFixture fixture) : SingleServerRebuildChain(fixture)
 {

@@ -2,7 +2,7 @@ namespace ZabbixDR.Lab.Tests;
 
 [Collection(LabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "single")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class SingleServerSettingsTests(LabFixture fixture) : UserSettingsChain(fixture)
 {
     private string Unit => SingleServerSetup.UnitOf(Lab.Plan.Generation);

@@ -10,7 +10,7 @@ public sealed class SingleServerWalVolumeTests(LabFixture fixture) : SingleServe
     private string Data => Lab.HostPaths.PostgresData;
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestMethod.MinutesTrait, "5")]
     public async Task A_recovery_keeps_the_link_and_the_old_WAL_wherever_it_is_interrupted()
     {
@@ -48,7 +48,7 @@ public sealed class SingleServerWalVolumeTests(LabFixture fixture) : SingleServe
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestMethod.MinutesTrait, "5")]
     public async Task The_link_outlives_a_power_cut_and_the_loss_of_either_volume()
     {

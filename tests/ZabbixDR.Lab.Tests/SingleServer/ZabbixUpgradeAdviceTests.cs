@@ -1,6 +1,6 @@
 namespace ZabbixDR.Lab.Tests;
 
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class ZabbixUpgradeAdviceTests(LabFixture fixture) : SingleServerChain(fixture)
 {
     private const string Settings = "/etc/zabbix/zabbix_server.conf";

@@ -107,7 +107,7 @@ public sealed class EtcdCopyTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_place_without_power_hides_no_other()
     {
         Run("Save-EtcdSnapshot").Require();
@@ -173,7 +173,7 @@ public sealed class EtcdCopyTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_snapshot_of_the_administrators_script_is_listed_and_fetched_for_a_restore()
     {
         const string Theirs = $"{ByHand}/etcd-snapshot-20260314_020000.db";
@@ -259,7 +259,7 @@ public sealed class EtcdCopyTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_revision_that_decreases_is_reported()
     {
         // Put back to its saved state the cluster is as after a restore; Patroni writes far fewer in the meantime.
@@ -279,7 +279,7 @@ public sealed class EtcdCopyTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Without_a_quorum_only_the_certificate_of_root_saves_one()
     {
         var root = _fixture.TopologyWith(

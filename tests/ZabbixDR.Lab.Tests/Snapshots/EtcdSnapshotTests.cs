@@ -104,7 +104,7 @@ public sealed class EtcdSnapshotTests : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_member_killed_in_the_middle_is_reported_and_nothing_is_left()
     {
         await using var slow = await SlowEtcdAsync();
@@ -169,7 +169,7 @@ public sealed class EtcdSnapshotTests : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_disk_that_fills_in_the_middle_is_reported_and_nothing_is_left()
     {
         var small = Directory.CreateDirectory(Path.Combine(_folder, "small")).FullName;

@@ -2,7 +2,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>The scenario's advice where the archive has less WAL than the servers, or more.</summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestRun.GenerationTrait, "plain")]
 public sealed class ArchiveAdviceTests(LabFixture fixture) : RecoveryChain(fixture)
 {

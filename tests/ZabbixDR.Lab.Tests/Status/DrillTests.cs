@@ -5,7 +5,7 @@ namespace ZabbixDR.Lab.Tests;
 public sealed class DrillTests(LabFixture fixture)
 {
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task The_loss_of_either_site_is_rehearsed_and_production_does_not_notice()
     {
         await fixture.Lab.WaitHealthyAsync();

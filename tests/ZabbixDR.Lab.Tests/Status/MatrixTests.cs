@@ -17,7 +17,7 @@ public sealed class MatrixTests(LabFixture fixture, ITestOutputHelper output) : 
         RunAsync(FaultTable.Sample(FaultTable.Cells, Generation.Default, SampleSize, MatrixCommand.DefaultSeed));
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestRun.GenerationTrait, "reference")]
     [Trait(TestMethod.MinutesTrait, "60")]
     public Task The_module_is_right_about_each_cell() => RunAsync(FaultTable.Cells);

@@ -4,7 +4,7 @@ namespace ZabbixDR.Lab.Tests;
 public sealed class StatusTests(LabFixture fixture)
 {
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task First_calls_over_a_slow_link_with_packet_loss_name_no_fault()
     {
         var lab = fixture.Lab;
@@ -27,7 +27,7 @@ public sealed class StatusTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task The_last_drill_is_not_known_while_its_node_is_lost()
     {
         await fixture.Lab.WaitHealthyAsync();

@@ -7,7 +7,7 @@ namespace ZabbixDR.Lab.Tests;
 /// Test-DrSurvival predicts, then the loss really happens. What came must be what was predicted, row by row.
 /// </summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestMethod.MinutesTrait, "40")]
 [Trait("Load", TestMethod.WaitingLoad)]
 public sealed class SurvivalTests(LabFixture fixture) : IAsyncLifetime

@@ -30,9 +30,10 @@ public sealed class LayoutTests
     {
         string[] tasks =
         [
-            "BlockRules", "JudgeScenario", "LayoutAdvice", "MissingParts", "PointInTimePhases", "PointInTimeRecovery",
-            "ReadNodeSettings", "ReadObjectives", "RebuildLayout", "RefusalKind", "RunbookLayout", "ServerFiles",
-            "ServerInstance", "ServerLayouts", "ServiceToRestart", "TopologyRules", "WaitForWrites", "WalArchiving",
+            "BlockRules", "LayoutAdvice", "MissingParts", "PointInTimePhases", "PointInTimeRecovery",
+            "ReadNodeSettings", "ReadObjectives", "RebuildLayout", "RefusalKind", "RunbookLayout", "ScenarioRules",
+            "ServerFiles", "ServerInstance", "ServerLayouts", "ServiceToRestart", "TopologyRules", "WaitForWrites",
+            "WalArchiving",
         ];
 
         Assert.Equal(tasks, CallersOf("IServerLayout.Choose").Distinct());

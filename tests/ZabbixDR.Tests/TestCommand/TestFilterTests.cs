@@ -14,7 +14,7 @@ public sealed class TestFilterTests
     [InlineData("FullyQualifiedName=Suite.Checks.AgeTests.An_old_set_fails", true)]
     [InlineData("Snapshot", false)]
     [InlineData("Snapshot | AgeTests", true)]
-    [InlineData("Snapshot&Category=Campaign", false)]
+    [InlineData("Snapshot&Category=Extended", false)]
     [InlineData("(Snapshot|AgeTests)&old_set", true)]
     [InlineData("FullyQualifiedName!~AgeTests", true)]
     [InlineData("DisplayName~pg-siteA", true)]

@@ -14,7 +14,7 @@ internal sealed record ObjectiveFacts
     public required Fact<IReadOnlyList<PgStandby>> Standbys { get; init; }
 
     /// <summary>The newest restore drill of the running database; null if there is none.</summary>
-    public ProvenRestore? Drill { get; init; }
+    public TestedRestore? Drill { get; init; }
 
     /// <summary>The runs that serve as measures, the newest first.</summary>
     public IReadOnlyList<RunHistory> Runs { get; init; } = [];

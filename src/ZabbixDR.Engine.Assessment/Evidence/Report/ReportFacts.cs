@@ -25,7 +25,7 @@ internal sealed record ReportFacts(DrTopology Topology, DateTimeOffset At, IRead
 
     public IReadOnlyList<string> RepositoriesUnread { get; init; } = [];
 
-    public IReadOnlyList<(string Node, ProvenRestore Drill)> Drills { get; init; } = [];
+    public IReadOnlyList<(string Node, TestedRestore Drill)> Drills { get; init; } = [];
 
     public DrillRecords OfKeptSets { get; init; } = new([], []);
 

@@ -44,7 +44,7 @@ internal static class RunsSection
     private static Html Failure(DrSchedule job) =>
         $"<p class=\"note bad\"><b>The last scheduled drill did not pass.</b> {job.Message}</p>";
 
-    private static Html[] Row(string node, ProvenRestore drill, string? database) =>
+    private static Html[] Row(string node, TestedRestore drill, string? database) =>
     [
         drill.FailedChecks is null ? Tone.Good.Tag("Passed") : Tone.Bad.Tag("Failed"),
         $"{drill.StartedAt}",

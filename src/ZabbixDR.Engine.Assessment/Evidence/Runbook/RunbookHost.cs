@@ -23,7 +23,7 @@ internal sealed record RunbookHost(DrTopologyNode Node, NodePaths? Paths)
     /// <summary>The directory of postgresql.conf; null for the data directory.</summary>
     public string? PostgresConfigDirectory { get; init; }
 
-    /// <summary>The enabled units of <see cref="CompanionService"/>.</summary>
+    /// <summary>The enabled units of <see cref="AuxiliaryService"/>.</summary>
     public IReadOnlyList<string> OtherUnits { get; init; } = [];
 
     /// <summary>The host in its newest configuration archive; null if none can be read.</summary>
@@ -62,7 +62,7 @@ internal sealed record RunbookHost(DrTopologyNode Node, NodePaths? Paths)
             Patroni = patroni?.File,
             PatroniPath = patroni?.Path,
             PostgresConfigDirectory = patroni?.Text("postgresql", "config_dir"),
-            OtherUnits = [.. CompanionService.Of(topology).SelectMany(service => enabled.Where(service.Is)).Distinct()],
+            OtherUnits = [.. AuxiliaryService.Of(topology).SelectMany(service => enabled.Where(service.Is)).Distinct()],
         };
     }
 }

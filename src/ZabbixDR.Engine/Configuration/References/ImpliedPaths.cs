@@ -28,7 +28,7 @@ internal static class ImpliedPaths
         }
 
         return
-            from service in CompanionService.Of(topology)
+            from service in AuxiliaryService.Of(topology)
             where service.Link == found.Mention.File
             let unit = $"/etc/systemd/system/{UnixPath.Name(found.Real)}"
             from path in new[] { service.Settings, unit, $"{unit}.d" }.OfType<string>()

@@ -57,7 +57,7 @@ internal static class ReferenceOrigins
     /// <summary>The units of the node's roles, and that of the pooler.</summary>
     public static IEnumerable<string> Units(DrTopologyNode node, DrTopology topology) =>
         node.Roles.Select(new NodePaths(topology, PlatformLayout.Debian).UnitOf).OfType<string>()
-            .Append(CompanionService.PoolerUnit(topology));
+            .Append(AuxiliaryService.PoolerUnit(topology));
 
     /// <summary>The units, settings, programs and data of the node's roles, and those of the pooler.</summary>
     public static IEnumerable<PathMention> OfRoles(ConfigurationSource source, DrTopology topology)
@@ -66,7 +66,7 @@ internal static class ReferenceOrigins
         NodePaths[] layouts = [new(topology, PlatformLayout.Debian), new(topology, PlatformLayout.RedHat)];
         var servers = layouts.Where(_ => node.Roles.Contains(NodeRole.Postgres) && topology.Postgres is not null);
         var units = Units(node, topology).SkipLast(1).ToList();
-        var files = units.Union(units.Select(CompanionService.FileOf))
+        var files = units.Union(units.Select(AuxiliaryService.FileOf))
             .SelectMany(unit => new[] { $"/etc/systemd/system/{unit}", $"/etc/systemd/system/{unit}.d" })
             .Concat(source.Paths.Select(path => path.Path).Where(s_ofRoles.Include))
             .Concat(ConfigurationPaths.MainFiles(node, topology).SelectMany(file => file.Paths))
@@ -77,8 +77,8 @@ internal static class ReferenceOrigins
             .. As(PathUse.Setting, servers.Select(layout => $"{layout.PostgresBinDirectory}/postgres")),
             .. As(PathUse.Include, files),
             .. s_homes.Select(home => new PathMention($"{home}/.pgpass", PathUse.Passwords, "")),
-            .. As(PathUse.Source, units.Select(unit => $"/lib/systemd/system/{CompanionService.FileOf(unit)}")),
-            .. OfEnabled([CompanionService.PoolerUnit(topology)]),
+            .. As(PathUse.Source, units.Select(unit => $"/lib/systemd/system/{AuxiliaryService.FileOf(unit)}")),
+            .. OfEnabled([AuxiliaryService.PoolerUnit(topology)]),
         ];
     }
 
@@ -86,11 +86,11 @@ internal static class ReferenceOrigins
     public static IEnumerable<PathMention> OfOthers(ConfigurationSource source, DrTopology topology) =>
     [
         .. As(PathUse.Include, source.Paths.Select(path => path.Path).Where(s_naming.Include)),
-        .. OfEnabled(CompanionService.Of(topology).Select(service => service.Unit)),
+        .. OfEnabled(AuxiliaryService.Of(topology).Select(service => service.Unit)),
     ];
 
     public static IEnumerable<PathMention> OfEnabled(IEnumerable<string> units) =>
-        As(PathUse.Source, units.Select(unit => new CompanionService(unit).Link));
+        As(PathUse.Source, units.Select(unit => new AuxiliaryService(unit).Link));
 
     /// <summary>Paths that no other file names.</summary>
     public static IEnumerable<PathMention> As(PathUse use, IEnumerable<string> paths) =>

@@ -24,7 +24,7 @@ internal sealed record HostServices(
     internal static async Task<HostServices> ReadAsync(
         INode node,
         DrTopology topology,
-        (string UnitFolder, List<CompanionService> Known) wanted,
+        (string UnitFolder, List<AuxiliaryService> Known) wanted,
         CancellationToken cancellation)
     {
         var services = wanted.Known.Select(service => string.Join(' ', service.Files!.Prepend(service.Unit)));
@@ -51,7 +51,7 @@ internal sealed record HostServices(
             ?? (node.Facts?.EnabledUnits ?? []).Select(unit => unit.Trim()).Where(unit => Find(unit) is not null);
         return [.. units.Where(IsUnitName).Where(IsArchived)];
 
-        CompanionService? Find(string unit) => known.Find(service => service.Is(unit));
+        AuxiliaryService? Find(string unit) => known.Find(service => service.Is(unit));
 
         bool IsArchived(string unit) => Find(unit)?.Files switch
         {
@@ -67,7 +67,7 @@ internal sealed record HostServices(
     /// <summary>The wanted units that are not present. php8.4-fpm.service stands in for php8.2-fpm.service.</summary>
     public static List<string> Missing(IEnumerable<string> wanted, IEnumerable<string> present, DrTopology topology)
     {
-        var services = CompanionService.Of(topology);
+        var services = AuxiliaryService.Of(topology);
         return [.. wanted.ExceptBy(present.Select(KindOf), KindOf)];
 
         string KindOf(string unit) => services.FirstOrDefault(service => service.Is(unit))?.Unit ?? unit;
@@ -76,7 +76,7 @@ internal sealed record HostServices(
     /// <summary>The paths of the units and settings of some services in an archive, with the files they name.</summary>
     public static PathPatterns PathsOf(IReadOnlyList<string> units, ManifestNode archived, DrTopology topology)
     {
-        var services = CompanionService.Of(topology).Where(service => units.Any(service.Is));
+        var services = AuxiliaryService.Of(topology).Where(service => units.Any(service.Is));
         var tree = new PathTree(archived.Entries);
         List<string> paths =
         [
@@ -94,7 +94,7 @@ internal sealed record HostServices(
     }
 
     public static bool IsKnown(string unit, DrTopology topology) =>
-        CompanionService.Of(topology).Any(service => service.Is(unit));
+        AuxiliaryService.Of(topology).Any(service => service.Is(unit));
 
     /// <summary>Whether no role of a node has a service that is watched by its own rules.</summary>
     public static bool HasNoServer(IEnumerable<NodeRole> roles) =>
@@ -105,9 +105,9 @@ internal sealed record HostServices(
         new[] { Units, DefaultFiles, Lost }.All(texts => texts?.All(text => text is not null) is true);
 
     // The pooler that the topology names is watched with its PostgreSQL server.
-    private static List<CompanionService> Known(IReadOnlyList<NodeRole> roles, DrTopology topology) =>
+    private static List<AuxiliaryService> Known(IReadOnlyList<NodeRole> roles, DrTopology topology) =>
     [
-        .. CompanionService.Of(topology).Where(service => service.Files is not null)
+        .. AuxiliaryService.Of(topology).Where(service => service.Files is not null)
             .Where(service => service.Unit != topology.Pooler?.Unit || !roles.Contains(NodeRole.Postgres)),
     ];
 

@@ -58,18 +58,18 @@ internal sealed class NodeDiagnosis(DeploymentSession deployment, DeploymentStat
             service with { Suspended = processes?[service.Unit].FirstOrDefault() };
     }
 
-    private async Task<Fact<CompanionReading>> ReadCompanionsAsync(
+    private async Task<Fact<AuxiliaryReading>> ReadCompanionsAsync(
         Task<Fact<IReadOnlyDictionary<string, ServiceHistory>>> histories)
     {
         var (known, late) = await histories.ConfigureAwait(false);
         var read = known is null ? new(null, late) : await deadline.AskAsync(
             node.Name,
             "Listing the enabled services",
-            stop => CompanionReading.ReadAsync(state.Topology, node, known[node.Name], stop)).ConfigureAwait(false);
+            stop => AuxiliaryReading.ReadAsync(state.Topology, node, known[node.Name], stop)).ConfigureAwait(false);
         var services = await Task.WhenAll((read.Value?.Services ?? []).Select(WithLogAsync)).ConfigureAwait(false);
         return read.Value is { } found ? new(found with { Services = services }) : read;
 
-        Task<ServiceReading> WithLogAsync(ServiceReading service) => CompanionReading.IsDown(service)
+        Task<ServiceReading> WithLogAsync(ServiceReading service) => AuxiliaryReading.IsDown(service)
             ? WithErrorAsync(service, _ => Task.FromResult(new ServiceLog(service.Unit)))
             : Task.FromResult(service);
     }

@@ -22,7 +22,7 @@ public static class ReadDiagnosis
         state = await ReadPageDamage.RunAsync(deployment, state, deadline).ConfigureAwait(false);
         var clocks = state.Nodes.ToDictionary(one => one.Name, one => ReadClockAsync(deployment, one, deadline));
         var histories = deadline.AskAsync(
-            null, "Reading the configuration archives", stop => CompanionReading.ReadHistoriesAsync(deployment, stop));
+            null, "Reading the configuration archives", stop => AuxiliaryReading.ReadHistoriesAsync(deployment, stop));
         var nodes = Task.WhenAll(
             state.Nodes.Select(one => NodeDiagnosis.ReadAsync(deployment, state, one, histories, deadline)));
         var servers = Task.WhenAll(state.Servers.Select(one => ReadServerAsync(deployment, state, one, deadline)));

@@ -74,7 +74,7 @@ internal sealed class DeploymentDrift(DeploymentState state)
                 Finding = $"postgres.version is {version} in the topology file, "
                     + $"but {set.DatabaseVersion} in the backup set {set.Label}",
                 Remedy = $"Only PostgreSQL {set.DatabaseVersion} can read this set. "
-                    + WayBack.To(set, topology.Layout().ServerUnit, topology.Postgres.Version),
+                    + DowngradeAdvice.To(set, topology.Layout().ServerUnit, topology.Postgres.Version),
             };
     }
 }

@@ -22,7 +22,7 @@ internal sealed record CopySize(long Restored, long Wal)
     public long InWalFolder { get; init; }
 
     /// <summary>The disk space: the files with a margin, the pages that the WAL writes, and the WAL itself.</summary>
-    public long Needed => Restored + (Restored / 10) + Wal + InWalFolder + RoomToRecover.Prefetched;
+    public long Needed => Restored + (Restored / 10) + Wal + InWalFolder + RecoverySpace.Prefetched;
 
     /// <summary>Estimates the WAL from the start of a backup set to a stop.</summary>
     public static CopySize Of(long restored, RecoveryWindows windows, RecoveryPath from, CopyStop last)

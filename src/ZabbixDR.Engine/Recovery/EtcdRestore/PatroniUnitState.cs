@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore;
@@ -9,7 +9,7 @@ internal sealed record PatroniUnitState(PatroniUnit Unit, UnitReport Report, boo
     public static async Task<PatroniUnitState> ReadAsync(PatroniUnit patroni, CancellationToken cancellation)
     {
         var report = await UnitReport.ReadAsync(patroni.Node, patroni.Unit, cancellation).ConfigureAwait(false);
-        var fence = await UnitFence.LookAsync(patroni.Node, patroni.Unit, cancellation).ConfigureAwait(false);
+        var fence = await ServiceBlock.LookAsync(patroni.Node, patroni.Unit, cancellation).ConfigureAwait(false);
         return new PatroniUnitState(patroni, report, fence.IsThere);
     }
 }

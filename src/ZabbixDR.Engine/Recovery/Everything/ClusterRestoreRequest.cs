@@ -158,7 +158,7 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
 
     internal override bool KeepsZabbixStopped(RunHistory history) => LeaveZabbixStopped;
 
-    internal override Overtaking? FindOvertaking(RunHistory history, RunLeftovers found) =>
+    internal override Supersession? FindOvertaking(RunHistory history, RunLeftovers found) =>
         base.FindOvertaking(history, EmptyInstance.Without(found, history.Plan));
 
     // The restored server and its backup cannot move. The other hosts are rebuilt later, by Restore-DrSite.

@@ -133,7 +133,7 @@ internal sealed record ClusterToRestore(
 
         var filesAt = layout.HasInstanceFiles && !isUsed ? FindDataFiles(archives, target) : null;
         var hasData = isUsed ? [] : await Task.WhenAll(servers.Select(server => found[server.Node.Name]
-            .RequireRoomAsync(server, RoomToRecover.Of(path.Set), filesAt is not null, cancellation)))
+            .RequireRoomAsync(server, RecoverySpace.Of(path.Set), filesAt is not null, cancellation)))
             .ConfigureAwait(false);
         var wal = search.Target.Kind != RecoveryTargetKind.Latest || path.Gap is not null ? null : (
             from server in servers

@@ -40,6 +40,6 @@ public sealed record HostFilesRequest(IReadOnlyDictionary<string, string> Archiv
     internal override LeftData DataLeftOn(RunHistory history, string node, NodeRole role) =>
         new(history, LeftDataKind.HalfRebuilt);
 
-    internal override Overtaking? FindOvertaking(RunHistory history, RunLeftovers found) =>
+    internal override Supersession? FindOvertaking(RunHistory history, RunLeftovers found) =>
         base.FindOvertaking(history, EmptyInstance.Without(found, history.Plan));
 }

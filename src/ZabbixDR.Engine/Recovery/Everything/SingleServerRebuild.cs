@@ -3,7 +3,7 @@ using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.SingleServer;
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 
 namespace ZabbixDR.Engine.Recovery.Everything;
 
@@ -41,7 +41,7 @@ internal sealed class SingleServerRebuild : RebuildLayout
             return await SurvivorFiles.KeepAsync(deployment, archived, host, cancellation).ConfigureAwait(false);
         }
 
-        var fenced = await StartConfFence.FindAsync(host.Node, host.Paths.DatabaseUnit, cancellation)
+        var fenced = await StartConfBlock.FindAsync(host.Node, host.Paths.DatabaseUnit, cancellation)
             .ConfigureAwait(false);
         return fenced is null ? archived : archived with { Kept = [.. archived.Kept, fenced] };
     }

@@ -50,7 +50,7 @@ internal sealed class InterruptedRecovery(RunHistory history)
         };
     }
 
-    public Overtaking? FindOvertaking(RunLeftovers found)
+    public Supersession? FindOvertaking(RunLeftovers found)
     {
         if (Plan.First<WaitForWrites>() is { } promotion && history.IsDone(promotion))
         {

@@ -36,7 +36,7 @@ internal sealed class PausedRecovery(StandaloneServer server, IChangingNode node
     /// <param name="from">The present target.</param>
     /// <param name="typed">The later time, as the user typed it.</param>
     /// <exception cref="DrException">
-    /// <c>TargetNotLater</c>, and those of <see cref="TargetTime"/> and <see cref="RecoveryJudge"/>.
+    /// <c>TargetNotLater</c>, and those of <see cref="TargetTime"/> and <see cref="PathSelection"/>.
     /// </exception>
     public async Task<RecoveryTarget> SetTargetAsync(
         DeploymentSession deployment, RecoveryTarget from, string typed, CancellationToken cancellation)
@@ -50,7 +50,7 @@ internal sealed class PausedRecovery(StandaloneServer server, IChangingNode node
 
         var target = RecoveryTarget.To(time, exclusive: false);
         var search = (request with { Target = target }).Search;
-        await RecoveryJudge.RequireAsync(deployment, search, isArchiving: false, cancellation).ConfigureAwait(false);
+        await PathSelection.RequireAsync(deployment, search, isArchiving: false, cancellation).ConfigureAwait(false);
         string[] statements = [.. s_forget, $"ALTER SYSTEM SET recovery_target_time = '{target.Value}'"];
         var change = Psql.OnCluster(server.Reached, statements) with { TimeLimit = s_query };
         await change.RunAsync(node, cancellation).ConfigureAwait(false);

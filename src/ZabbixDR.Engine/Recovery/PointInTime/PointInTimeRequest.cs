@@ -155,7 +155,7 @@ public sealed record PointInTimeRequest(
 
     internal override bool CanDropNodes(RunHistory history) => new InterruptedRecovery(history).CanDropNodes;
 
-    internal override Overtaking? FindOvertaking(RunHistory history, RunLeftovers found) =>
+    internal override Supersession? FindOvertaking(RunHistory history, RunLeftovers found) =>
         new InterruptedRecovery(history).FindOvertaking(found);
 
     internal override LeftData? DataLeftOn(RunHistory history, string node, NodeRole role) =>

@@ -87,7 +87,7 @@ internal sealed record RecoveryFacts(
         var server = primary is null ? null : deployment.Nodes.Get(primary);
         var diskSpace = request.InPlace
             ? null
-            : DrException.TryAsync(() => target.RequireReplaceableAsync(RoomToRecover.Of(path.Set), cancellation));
+            : DrException.TryAsync(() => target.RequireReplaceableAsync(RecoverySpace.Of(path.Set), cancellation));
         var archiver = server is null ? null : deployment.Postgres.GetArchiverAsync(server, cancellation);
         var reverts = () => UndoneChanges.ReadAsync(server!, deployment.Topology.Postgres!, loss, cancellation);
         return new RecoveryFacts(path, loss, servers, await configuration.ConfigureAwait(false))

@@ -109,7 +109,7 @@ internal sealed record SiteFacts(IReadOnlyList<INode> Named, IReadOnlyList<HostT
     {
         var history = new ServiceHistory(topology);
         history.Consider(archived.Archive.Path, archived.Files);
-        var found = await CompanionReading.ReadAsync(topology, host.Node, history, cancellation).ConfigureAwait(false);
+        var found = await AuxiliaryReading.ReadAsync(topology, host.Node, history, cancellation).ConfigureAwait(false);
         var down = found.Down.Select(service => service.Unit).Intersect(history.Archived([]));
         return host with { LostServices = [.. found.Lost, .. down] };
     }

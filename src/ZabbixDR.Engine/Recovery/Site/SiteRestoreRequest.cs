@@ -75,7 +75,7 @@ public sealed record SiteRestoreRequest(IReadOnlyDictionary<string, string> Arch
         }
 
         var balancers = plan.Steps.OfType<StartServices>()
-            .Where(step => step.Units.Any(CompanionReading.IsLoadBalancer)).Select(step => step.Node);
+            .Where(step => step.Units.Any(AuxiliaryReading.IsLoadBalancer)).Select(step => step.Node);
         return string.Join(", ", balancers) is [_, ..] nodes
             ? $"connections through the load balancer on {nodes} end when it restarts; this does not stop PostgreSQL"
             : PlanOutline.NoDowntime;

@@ -76,7 +76,7 @@ public sealed class RestoreTable
         {
             IsForCopy = true,
         };
-        var (windows, path) = await RecoveryJudge.RequireAsync(deployment, search, isArchiving: false, cancellation)
+        var (windows, path) = await PathSelection.RequireAsync(deployment, search, isArchiving: false, cancellation)
             .ConfigureAwait(false);
 
         // Only the copy tells the table's schema.

@@ -166,7 +166,7 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
         async Task<PgLsn?> FindBeginAsync(WalAnswer answer, long number)
         {
             var (transaction, begins) = (answer.Commits[0].Transaction, answer.Begins);
-            while (number > first && !answer.Next.Any(next => RecoveryJudge.IsToCome(transaction, next)))
+            while (number > first && !answer.Next.Any(next => PathSelection.IsToCome(transaction, next)))
             {
                 answer = await ReadAsync(--number).ConfigureAwait(false);
                 begins = answer.Begins ?? begins;

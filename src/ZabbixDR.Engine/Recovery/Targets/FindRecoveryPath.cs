@@ -27,7 +27,7 @@ internal static class FindRecoveryPath
             ({ } gap, _) => new(LossAt(gap, read), gap.UpperEdge),
             (_, { NewHost: not null, Target.AsTime: { } time }) => LossAfter(time),
             (_, { NewHost: not null, Target.Kind: RecoveryTargetKind.Immediate }) => LossAfter(path.Set.StoppedAt),
-            _ => await RecoveryJudge.LossAsync(deployment, search, read, path, cancellation).ConfigureAwait(false),
+            _ => await PathSelection.LossAsync(deployment, search, read, path, cancellation).ConfigureAwait(false),
         };
         if (conflict is not null)
         {
@@ -106,7 +106,7 @@ internal static class FindRecoveryPath
         {
             var read = await ReadRecoveryWindows.ComputeAsync(deployment, listing, [], search.Set, cancellation)
                 .ConfigureAwait(false);
-            var path = await RecoveryJudge.RequireAsync(deployment, search, read, isArchiving, cancellation)
+            var path = await PathSelection.RequireAsync(deployment, search, read, isArchiving, cancellation)
                 .ConfigureAwait(false);
             var unreadable = search.StopsAtGap && read.SpanOf(path) is { } span
                 ? await new VerifySegments(deployment, listing.Node!, path.Set.Repository)

@@ -9,7 +9,7 @@ namespace ZabbixDR.Engine.Recovery.ZabbixUndo;
 internal sealed record UndoSource(ZabbixWriter Writer, UndoOptions Options, RecoveryWindows Windows)
 {
     /// <summary>Finds commits in the archive. That can take minutes, so each part of it is read only once.</summary>
-    /// <exception cref="DrException">Those of <see cref="RecoveryJudge"/>.</exception>
+    /// <exception cref="DrException">Those of <see cref="PathSelection"/>.</exception>
     public static async Task<(UndoSource Source, IReadOnlyList<RecoveryPath> Paths)> FindAsync(
         ZabbixWriter writer, UndoOptions options, IReadOnlyList<ChangeTarget> targets,
         IProgress<OperationProgress>? progress, CancellationToken cancellation)
@@ -41,7 +41,7 @@ internal sealed record UndoSource(ZabbixWriter Writer, UndoOptions Options, Reco
                         && windows.Windows.All(window => window.UpperEdge < one.Time?.AddSeconds(1)),
                     IsOneOfSeveral = targets.Count > 1,
                 };
-                paths.Add(await RecoveryJudge
+                paths.Add(await PathSelection
                     .RequireAsync(writer.Deployment, search, windows, isArchiving: false, cancellation)
                     .ConfigureAwait(false));
             }

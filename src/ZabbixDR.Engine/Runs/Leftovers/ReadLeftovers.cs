@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Plans;
@@ -58,7 +58,7 @@ internal static class ReadLeftovers
         {
             var held = NodeLock.ReadAsync(node, stop);
             var units = Task.WhenAll(node.Definition.Roles.Where(role => paths.UnitOf(role) is not null)
-                .Select(role => UnitFence.ReadBlockAsync(node, role, paths.UnitOf(role)!, stop)));
+                .Select(role => ServiceBlock.ReadBlockAsync(node, role, paths.UnitOf(role)!, stop)));
             await Task.WhenAll(held, units).ConfigureAwait(false);
             return (await held.ConfigureAwait(false), await units.ConfigureAwait(false));
         }

@@ -45,7 +45,7 @@ public abstract record RecoveryRequest : DrPlanRequest
     internal virtual bool CanDropNodes(RunHistory history) => false;
 
     /// <summary>The evidence that a new primary has overtaken a run that has not ended; null if none has.</summary>
-    internal virtual Overtaking? FindOvertaking(RunHistory history, RunLeftovers found)
+    internal virtual Supersession? FindOvertaking(RunHistory history, RunLeftovers found)
     {
         // The package of a new host may have started a database of its own, but never under Patroni.
         var primary = found.Writers.FirstOrDefault(server => server.RunsPatroni

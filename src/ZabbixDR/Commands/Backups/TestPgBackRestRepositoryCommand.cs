@@ -68,7 +68,7 @@ public sealed class TestPgBackRestRepositoryCommand : DeploymentCmdlet
     /// </summary>
     [Parameter]
     [Duration]
-    public TimeSpan MaxArchiveDelay { get; set; } = JudgeRepositories.DefaultArchiveDelay;
+    public TimeSpan MaxArchiveDelay { get; set; } = RepositoryCheck.DefaultArchiveDelay;
 
     /// <summary>
     /// Maximum time to read one repository, such as 1d; up to 49d. A longer read is stopped, and the content of this
@@ -77,7 +77,7 @@ public sealed class TestPgBackRestRepositoryCommand : DeploymentCmdlet
     [Parameter]
     [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
-    public TimeSpan Timeout { get; set; } = JudgeRepositories.DefaultTimeLimit;
+    public TimeSpan Timeout { get; set; } = RepositoryCheck.DefaultTimeLimit;
 
     /// <inheritdoc/>
     protected override Task ProcessAsync(CancellationToken cancellation)
@@ -96,7 +96,7 @@ public sealed class TestPgBackRestRepositoryCommand : DeploymentCmdlet
             {
                 Sets = sets.Contains(null) ? null : [.. sets.OfType<string>()],
             };
-            var checks = await JudgeRepositories.RunAsync(Deployment, request, progress, cancellation);
+            var checks = await RepositoryCheck.RunAsync(Deployment, request, progress, cancellation);
             WriteObject(checks, enumerateCollection: true);
         }
     }

@@ -37,7 +37,7 @@ public sealed class TestPgBackRestStanzaCommand : DeploymentCmdlet
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        var (stanzas, failures) = await JudgeStanza.RunAsync(Deployment, Timeout, cancellation);
+        var (stanzas, failures) = await StanzaCheck.RunAsync(Deployment, Timeout, cancellation);
         WriteObject(stanzas, enumerateCollection: true);
         foreach (var failure in failures)
         {

@@ -93,7 +93,7 @@ public sealed class TestPgRecoveryTargetCommand : RecoveryTargetCmdlet
             Deployment.SeenCommits[Transaction.Xid] = Transaction.Lsn;
         }
 
-        var verdict = await RecoveryJudge.RunAsync(
+        var verdict = await PathSelection.RunAsync(
             Deployment, target, (set, repository, timeline), Timeout, cancellation);
         foreach (var failure in verdict.Failures)
         {

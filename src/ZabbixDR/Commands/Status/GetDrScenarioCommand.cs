@@ -45,6 +45,6 @@ public sealed class GetDrScenarioCommand : StatusCmdlet
     {
         var state = await ReadAsync(cancellation);
         state = await ReadDiagnosis.RunAsync(Deployment, state, Timeout, cancellation);
-        WriteObject(await JudgeScenario.OfAsync(Deployment, state, Timeout, cancellation));
+        WriteObject(await ScenarioRules.OfAsync(Deployment, state, Timeout, cancellation));
     }
 }

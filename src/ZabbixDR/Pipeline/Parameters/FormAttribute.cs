@@ -33,6 +33,7 @@ public sealed class FormAttribute : ValidateEnumeratedArgumentsAttribute
 
     private readonly TextForm _form;
 
+    /// <param name="form">The form.</param>
     public FormAttribute(TextForm form) => _form = form;
 
     /// <summary>True if a pattern with wildcards is also accepted. Its format is not checked.</summary>

@@ -7,6 +7,7 @@ namespace ZabbixDR.Pipeline.Parameters;
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class PropertyOfAttribute : Attribute
 {
+    /// <param name="types">The types.</param>
     public PropertyOfAttribute(params Type[] types) => Types = types;
 
     /// <summary>The types.</summary>

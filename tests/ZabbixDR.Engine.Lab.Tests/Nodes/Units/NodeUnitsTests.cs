@@ -257,7 +257,7 @@ public sealed class NodeUnitsTests(EngineLabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Work_on_a_node_that_lost_its_power_is_lost()
     {
         await using var nodes = fixture.NewNodes();

@@ -57,7 +57,7 @@ internal sealed class ExpirySteps : IDisposable
     {
         var sets = repository.Read();
         var expiries = PrepareAsync(repository, sets).GetAwaiter().GetResult();
-        if (expiries is not [var expiry] || KeepSoundSets.Why(sets, expiries) is not null
+        if (expiries is not [var expiry] || KeepValidSets.Why(sets, expiries) is not null
             || !PgBackRestFile.Parse(repository.Configuration, Stanza).ExpiresAfterBackup)
         {
             return [Refused];

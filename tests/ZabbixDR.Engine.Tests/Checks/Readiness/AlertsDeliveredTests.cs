@@ -46,7 +46,7 @@ public sealed class AlertsDeliveredTests
         var state = s_running.WithFacts(
             facts => facts with { Archiver = facts.Archiver with { ArchiveMode = PgArchiveMode.Off } });
 
-        Assert.Equal(JudgeScenario.Of(state).Title, Judge(state).Title);
+        Assert.Equal(ScenarioRules.Of(state).Title, Judge(state).Title);
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class AlertsDeliveredTests
 
     [Fact]
     public void Alerts_that_cannot_be_read_are_not_taken_for_delivered() => Assert.False(
-        JudgeScenario.Of(new(s_running.Readings with { Alerts = new(null, SampleAnswers.Silence) })).IsHealthy);
+        ScenarioRules.Of(new(s_running.Readings with { Alerts = new(null, SampleAnswers.Silence) })).IsHealthy);
 
     [Theory]
     [InlineData("POST https://hooks.example/services/T0/B0/abc failed", "POST https://hooks.example/******** failed")]
@@ -77,7 +77,7 @@ public sealed class AlertsDeliveredTests
         Assert.Equal(quoted ?? error, SecretText.Quote(error));
 
     private static DrScenario Judge(DeploymentState state) =>
-        JudgeScenario.Of(new(state.Readings with { Alerts = new(Alerts(null, 1, 1, null)) }));
+        ScenarioRules.Of(new(state.Readings with { Alerts = new(Alerts(null, 1, 1, null)) }));
 
     private static AlertReading Alerts(int? sent, int firstFailed, int events, int? rebuilt) => new(
         [new("Pager", Time(sent), Time(1)!.Value, 4, events, Time(firstFailed), "sendmail: not found")],

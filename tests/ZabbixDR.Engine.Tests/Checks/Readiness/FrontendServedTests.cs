@@ -66,7 +66,7 @@ public sealed class FrontendServedTests
     public void A_frontend_that_was_never_set_up_is_no_fault()
     {
         FrontendAnswer[] bare = [new("apache2", "unconfigured")];
-        var none = new CompanionReading([], []);
+        var none = new AuxiliaryReading([], []);
 
         Assert.Equal(CheckStatus.Skipped, FrontendServed.Of(s_node, bare, none)[0].Status);
         Assert.Equal(
@@ -94,7 +94,7 @@ public sealed class FrontendServedTests
         Assert.Contains("On db, it is not known whether the frontend works", scenario.Note, StringComparison.Ordinal);
     }
 
-    private static DrScenario Judge(string name) => JudgeScenario.Of(
+    private static DrScenario Judge(string name) => ScenarioRules.Of(
         SampleServer.Running.WithNode(SampleServer.Host, node => node with { Frontend = new(Read(name)) }));
 
     private static FrontendAnswer[] Read(string name) =>

@@ -51,6 +51,6 @@ public sealed class LoadBalancerSessionsTests
         Assert.Contains("main files", row.Finding, StringComparison.Ordinal);
     }
 
-    private static List<DrCheck> Rows(string words, CompanionReading services) =>
+    private static List<DrCheck> Rows(string words, AuxiliaryReading services) =>
         new LoadBalancerSessions().Rows(new SampleDeployment(), [new("node", new(words.Split('|'), services))]);
 }

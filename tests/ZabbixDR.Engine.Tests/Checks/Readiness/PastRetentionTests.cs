@@ -40,7 +40,7 @@ public sealed class PastRetentionTests
         var state = With(s_past, s_recent);
 
         Assert.All(s_checks, check => Assert.Equal(CheckStatus.Pass, check.First(state).Status));
-        Assert.True(JudgeScenario.Of(state).IsHealthy);
+        Assert.True(ScenarioRules.Of(state).IsHealthy);
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class PastRetentionTests
     [Fact]
     public void The_scenario_asks_for_a_full_backup_if_only_sets_past_the_retention_are_left()
     {
-        var scenario = JudgeScenario.Of(With(s_past));
+        var scenario = ScenarioRules.Of(With(s_past));
 
         Assert.Equal("There is no usable backup within the retention", scenario.Title);
         Assert.Equal("Invoke-PgBackRestBackup -Type Full", scenario.Next);
@@ -61,14 +61,14 @@ public sealed class PastRetentionTests
     [Fact]
     public void The_scenario_names_a_repository_that_has_only_sets_past_the_retention() => Assert.Equal(
         "Repository 2 has only backups past the retention",
-        JudgeScenario.Of(With(s_past with { Repository = 2 }, s_recent)).Title);
+        ScenarioRules.Of(With(s_past with { Repository = 2 }, s_recent)).Title);
 
     [Fact]
     public void Without_a_server_the_loss_counts_from_the_end_of_the_last_kept_set()
     {
         var readings = new SampleDeployment { Bare = [A, B] }.Readings;
 
-        var scenario = JudgeScenario.Of(new DeploymentState(readings with { Backups = new(Content([s_past])) }));
+        var scenario = ScenarioRules.Of(new DeploymentState(readings with { Backups = new(Content([s_past])) }));
 
         Assert.StartsWith(
             "what was committed after 2026-03-14 01:45:00Z, when past ended", scenario.Loses, StringComparison.Ordinal);

@@ -11,7 +11,7 @@ public sealed class RestoreProvenTests
 
     // A database that pg_upgrade made three days ago.
     private static readonly string s_database = $"{(s_now.AddDays(-3).ToUnixTimeSeconds() << 32) + 4711}";
-    private static readonly ProvenRestore s_failed = Drill(1, s_database) with { FailedChecks = ["drill.amcheck"] };
+    private static readonly TestedRestore s_failed = Drill(1, s_database) with { FailedChecks = ["drill.amcheck"] };
 
     [Fact]
     public void A_failed_drill_fails_readiness_until_a_later_one_passes_on_any_node()
@@ -91,19 +91,19 @@ public sealed class RestoreProvenTests
             "Estimated":"00:00:07","Version":2,"SystemIdentifier":"7","FailedChecks":["drill.amcheck"],"Remedy":"R"}
             """;
 
-        var read = JsonSerializer.Deserialize<ProvenRestore>(Stored);
+        var read = JsonSerializer.Deserialize<TestedRestore>(Stored);
 
         Assert.Equal(Stored.ReplaceLineEndings(""), JsonSerializer.Serialize(read));
     }
 
-    private static ProvenRestore? After(ProvenRestore before, ProvenRestore drill, IReadOnlyList<string> omitted) =>
+    private static TestedRestore? After(TestedRestore before, TestedRestore drill, IReadOnlyList<string> omitted) =>
         drill.Keeping(new DrillRecords([("a", before)], []).FailedAmong(omitted, s_database));
 
     private static DrCheck Check(string id, CheckStatus status) => new() { Id = id, Status = status, Finding = "" };
 
-    private static ProvenRestore Drill(int daysAgo, string? database) =>
+    private static TestedRestore Drill(int daysAgo, string? database) =>
         new("set", "latest", s_now.AddDays(-daysAgo), TimeSpan.FromMinutes(7)) { SystemIdentifier = database };
 
-    private static DrCheck Evaluate(params (string, ProvenRestore)[] drills) =>
+    private static DrCheck Evaluate(params (string, TestedRestore)[] drills) =>
         RestoreProven.Evaluate(drills, s_now, TimeSpan.FromDays(8), s_database);
 }

@@ -148,8 +148,8 @@ public sealed class ScheduleChecksTests
     public void The_last_verified_restore_is_reported_with_its_set_and_its_duration()
     {
         var limit = TimeSpan.FromDays(8);
-        var old = new ProvenRestore("20260301-010000F", "latest", s_now.AddDays(-17), TimeSpan.FromMinutes(9));
-        var last = new ProvenRestore("20260315-010000F", "latest", s_now.AddDays(-1), TimeSpan.FromMinutes(7));
+        var old = new TestedRestore("20260301-010000F", "latest", s_now.AddDays(-17), TimeSpan.FromMinutes(9));
+        var last = new TestedRestore("20260315-010000F", "latest", s_now.AddDays(-1), TimeSpan.FromMinutes(7));
 
         var proven = RestoreProven.Evaluate([("a", old), ("b", last)], s_now, limit);
         var late = RestoreProven.Evaluate([("a", old)], s_now, limit);

@@ -91,7 +91,7 @@ public sealed class UnexaminedSubjectTests
         var start = Now.AddHours(-2);
         var space = new WalSpace([new(A, new(64L << 30, null)), new(B, new(free, null))], new(start, start, 128));
 
-        var rows = new WalRoom().Rows(state, space);
+        var rows = new WalFreeSpace().Rows(state, space);
 
         Assert.Equal([(A, CheckStatus.Pass), (B, status)], rows.Select(row => (row.Node!, row.Status)));
     }

@@ -136,7 +136,7 @@ public sealed class HostServicesTests
         }
 
         var settings = here.Write("settings/own.cfg", "x");
-        List<CompanionService> known =
+        List<AuxiliaryService> known =
         [
             new("se*.service") { Files = [$"{here.Folder}/settings/*.cfg"] },
             new("unset.service") { Files = [$"{here.Folder}/none/*.cfg"] },

@@ -36,7 +36,7 @@ public sealed partial class RootScriptsTests
         ["EmptyDataVolume.cs"] = "run by the database's user",
         ["SurvivingData.cs"] = "only advised: the user decides whether to run it",
         ["MoveSettingsAside.cs"] = "run by the database's user",
-        ["StartConfFence.cs"] = "run by the folder's owner",
+        ["StartConfBlock.cs"] = "run by the folder's owner",
         ["link-wal.sh"] = "run by the database's user",
         ["unlink-wal.sh"] = "run by the database's user",
         ["drop-wal-link.sh"] = "run by the database's user",
@@ -61,7 +61,7 @@ public sealed partial class RootScriptsTests
         ["append-journal.sh"] = "/var/lib/zabbixdr is root's",
         ["take-lock.sh"] = "/var/lib/zabbixdr is root's",
         ["collect-replaced.sh"] = "/var/lib/zabbixdr is root's",
-        ["UnitFence.cs"] = "/etc/systemd/system is root's",
+        ["ServiceBlock.cs"] = "/etc/systemd/system is root's",
         ["force-new-cluster.sh"] = "/run/systemd/system is root's",
         ["JoinMember.cs"] = "/run/systemd/system and /run are root's",
     };

@@ -29,7 +29,7 @@ public sealed class MemberDriftTests
 
         Assert.Contains(Finding, Assert.Throws<DrException>(() => PointInTimePlanTests.Draft(state)).Message);
         Assert.Equal((CheckStatus.Fail, Finding), (check.Status, check.Finding));
-        Assert.Equal(Finding, JudgeScenario.Of(state).Cause);
+        Assert.Equal(Finding, ScenarioRules.Of(state).Cause);
     }
 
     [Fact]
@@ -39,7 +39,7 @@ public sealed class MemberDriftTests
 
         Assert.NotEmpty(PointInTimePlanTests.Draft(state).Steps);
         Assert.Equal(CheckStatus.Warn, Assert.Single(new TopologyCurrent().Rows(state, [])).Status);
-        Assert.True(JudgeScenario.Of(state).IsHealthy);
+        Assert.True(ScenarioRules.Of(state).IsHealthy);
     }
 
     [Theory]
@@ -68,7 +68,7 @@ public sealed class MemberDriftTests
             (Healthy with { Stopped = [A, B] }).Readings,
                 keys => keys with { Members = [s_third], Leader = "pg-third" });
 
-        Assert.StartsWith("pg-third is the Patroni leader", JudgeScenario.Of(new(readings)).Title);
+        Assert.StartsWith("pg-third is the Patroni leader", ScenarioRules.Of(new(readings)).Title);
     }
 
     [Theory]

@@ -203,7 +203,7 @@ public sealed class SettingDriftTests
         var state = (Healthy with { Bare = [B] }).WhereNode(
             B, node => node with { Services = [node.Services[0] with { IsConfigured = true, ActiveState = unit }] });
 
-        Assert.EndsWith(next, JudgeScenario.Of(state).Next);
+        Assert.EndsWith(next, ScenarioRules.Of(state).Next);
     }
 
     private static DrTopology With(RepositorySettings repository) =>

@@ -26,7 +26,7 @@ public sealed class RestoreLeaderTests
     {
         var state = AfterPowerCut(Server(A, commitOfA, commitOfA + 40, Primary), Server(B, 100, 140));
 
-        var scenario = JudgeScenario.Of(state);
+        var scenario = ScenarioRules.Of(state);
 
         Assert.Equal(("Restore-EtcdSnapshot -Fresh", null), (scenario.Next, scenario.Decision));
         Assert.Contains($"{leader} has the newest data", scenario.Loses, StringComparison.Ordinal);
@@ -55,7 +55,7 @@ public sealed class RestoreLeaderTests
             _ => Server(B, 200, 240) with { IsBarred = true },
         });
 
-        var scenario = JudgeScenario.Of(state);
+        var scenario = ScenarioRules.Of(state);
         var refusal = Assert.Throws<DrException>(() => Fresh(state, force: true));
 
         Assert.Equal(("NewestDataUnclear", "NewestDataUnclear"), (refusal.Id, Refusal(() => Restore(state, true))));
@@ -116,7 +116,7 @@ public sealed class RestoreLeaderTests
     {
         var state = AfterPowerCut(Server(A, 100, 140, Primary));
 
-        Assert.Contains($"{B} may have newer data", JudgeScenario.Of(state).Loses, StringComparison.Ordinal);
+        Assert.Contains($"{B} may have newer data", ScenarioRules.Of(state).Loses, StringComparison.Ordinal);
         Assert.Same(SampleAnswers.Silence, Record.Exception(() => Restore(state)));
     }
 

@@ -9,7 +9,7 @@ using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Tests.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;

@@ -10,7 +10,7 @@ using ZabbixDR.Engine.Recovery.Steps.History;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.SingleServer;
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 using ZabbixDR.Engine.Zabbix;

@@ -8,7 +8,7 @@ using ZabbixDR.Engine.Recovery.Steps.Passwords;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Tests.Observation;
 using ZabbixDR.Engine.Tests.Recovery.Copy.Drill;

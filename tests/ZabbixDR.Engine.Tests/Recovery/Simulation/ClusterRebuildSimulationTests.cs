@@ -4,7 +4,7 @@ using ZabbixDR.Engine.Recovery.Steps.Passwords;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Recovery.Targets;
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 

@@ -30,7 +30,7 @@ public sealed class ConfigurationSimulationTests
     public Task From_wherever_it_was_left_it_is_rolled_back() => GoBackAsync(Seeds);
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public Task A_run_is_rolled_back_with_many_more_seeds() => GoBackAsync(Repeats.ExtendedSeeds);
 
     private static async Task GoBackAsync(int seeds)

@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 

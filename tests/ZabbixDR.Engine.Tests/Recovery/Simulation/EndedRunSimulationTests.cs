@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
@@ -55,7 +55,7 @@ public sealed class EndedRunSimulationTests
     {
         var (world, user) = await LoseServerInRestoreAsync();
         var standby = world.Node("pg-b");
-        standby.Files.Remove(UnitFence.PathFor(SimulatedPatroni.Unit));
+        standby.Files.Remove(ServiceBlock.PathFor(SimulatedPatroni.Unit));
         standby.Restart();
         await user.AskAsync();
         world.Node("pg-a").PowerOn();

@@ -16,7 +16,7 @@ public sealed class EtcdRestorePrimarySimulationTests
     public Task Whoever_leads_meanwhile_there_is_one_primary_at_most() => RunAsync(Seeds);
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public Task A_run_survives_the_crashes_of_many_more_seeds() => RunAsync(Repeats.ExtendedSeeds);
 
     private static async Task RunAsync(int seeds)

@@ -51,7 +51,7 @@ public sealed class EtcdRestoreSimulationTests
         DieAndResumeAsync(Seeds);
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public Task A_run_survives_the_crashes_of_many_more_seeds() => DieAndResumeAsync(Repeats.ExtendedSeeds);
 
     private static async Task DieAndResumeAsync(int seeds)

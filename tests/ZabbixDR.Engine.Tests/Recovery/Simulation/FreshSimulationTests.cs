@@ -29,7 +29,7 @@ public sealed class FreshSimulationTests
     public Task One_that_dies_again_and_again_while_others_want_the_lock_ends_so_too() => DieAndResumeAsync(Seeds);
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public Task A_run_survives_the_crashes_of_many_more_seeds() => DieAndResumeAsync(Repeats.ExtendedSeeds);
 
     private static async Task DieAndResumeAsync(int seeds)

@@ -24,7 +24,7 @@ public abstract class PlanSimulation
     public Task A_run_survives_several_crashes_reboots_and_other_operators() => CrashRepeatedlyAsync(Seeds);
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public Task A_run_survives_the_crashes_of_many_more_seeds() => CrashRepeatedlyAsync(Repeats.ExtendedSeeds);
 
     /// <summary>The deployment before the run.</summary>

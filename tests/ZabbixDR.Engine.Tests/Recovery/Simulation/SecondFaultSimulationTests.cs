@@ -32,13 +32,13 @@ public sealed class SecondFaultSimulationTests
 
     [Theory]
     [MemberData(nameof(Recoveries))]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public Task The_advice_leads_back_to_service_from_each_phase_node_and_fault(string recovery) =>
         RunAsync(recovery, 1);
 
     [Theory]
     [MemberData(nameof(Recoveries))]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task The_advice_leads_back_to_service_from_each_step_at_which_a_run_is_abandoned(string recovery)
     {
         var plan = await PrepareAsync(SimulatedOperator.CreateWorld(0), recovery);

@@ -43,7 +43,7 @@ internal sealed class SimulatedOperator(SimulatedDeployment world)
     public async Task<DrScenario> AskAsync()
     {
         PassTime();
-        return JudgeScenario.Of(await new SimulatedState(world).ReadAsync());
+        return ScenarioRules.Of(await new SimulatedState(world).ReadAsync());
     }
 
     public async Task FollowAdviceAsync()

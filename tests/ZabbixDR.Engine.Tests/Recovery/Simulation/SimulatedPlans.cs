@@ -23,7 +23,7 @@ using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Recovery.Targets;
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Tests.Configuration;
 using ZabbixDR.Engine.Tests.Recovery.Copy.Drill;

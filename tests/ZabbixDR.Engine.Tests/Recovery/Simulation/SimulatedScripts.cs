@@ -23,7 +23,7 @@ internal static class SimulatedScripts
     public const string CollectReplaced = "collect-replaced.sh";
     public const string Copy = "CopyMember.Script";
     public const string CopyTimeline = "copy-timeline.sh";
-    public const string EditStartConf = "StartConfFence.Script";
+    public const string EditStartConf = "StartConfBlock.Script";
     public const string EmptyData = "EmptyDataDirectory.Script";
     public const string Fence = "FencedNode.Check";
     public const string FindLastCommit = "find-last-commit.sh";
@@ -32,7 +32,7 @@ internal static class SimulatedScripts
     public const string ForgetUnit = "UnitForget.Script";
     public const string Free = "NodeLock.FreeScript";
     public const string Join = "JoinMember.Script";
-    public const string LiftFence = "UnitFence.LiftScript";
+    public const string LiftFence = "ServiceBlock.LiftScript";
     public const string ListStandbys = "list-standbys.sh";
     public const string MakeSeed = "make-seed.sh";
     public const string MoveAside = "MoveDataAside.Script";
@@ -53,7 +53,7 @@ internal static class SimulatedScripts
     public const string SeedCopy = "seed-copy.sh";
     public const string Serve = "standalone-server.sh";
     public const string ServerFolder = "StandaloneServer.FolderScript";
-    public const string SetFence = "UnitFence.SetScript";
+    public const string SetFence = "ServiceBlock.SetScript";
     public const string StandAlone = "force-new-cluster.sh";
     public const string StartUnit = "unit-start.sh";
     public const string Swap = "SwapMember.Script";

@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
@@ -26,7 +26,7 @@ internal sealed class SimulatedUnit(string name)
     public bool IsForced { get; set; }
 
     /// <summary>The fence's file.</summary>
-    public string Fence { get; } = UnitFence.PathFor(name);
+    public string Fence { get; } = ServiceBlock.PathFor(name);
 
     public int Pid { get; set; } = 100;
 

@@ -58,12 +58,12 @@ public sealed class UndoSimulationTests
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public Task A_restore_is_rolled_back_with_many_more_seeds() =>
         GoBackAsync(Repeats.ExtendedSeeds, SimulatedPlans.Restore);
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public Task A_fresh_cluster_is_rolled_back_with_many_more_seeds() =>
         GoBackAsync(Repeats.ExtendedSeeds, SimulatedPlans.Fresh);
 

@@ -69,7 +69,7 @@ public sealed class AfterRollbackTests
     {
         var read = await RolledBack(hasBackup: false).Lose(4, 4).Leads(4, 7).ReadAsync();
 
-        var checks = new RepositoryJudge("zabbix", read.Read.Repositories[0], [], TimeSpan.Zero, At(60)).Judge();
+        var checks = new RepositoryAudit("zabbix", read.Read.Repositories[0], [], TimeSpan.Zero, At(60)).Judge();
 
         Assert.Equal(CheckStatus.Fail, checks.Single(check => check.Id == "repository.wal").Status);
         Assert.False(read.Windows.Single(window => window.Timeline == 4).IsPastRetention);
@@ -83,7 +83,7 @@ public sealed class AfterRollbackTests
         var cluster = RolledBack(hasBackup: false).Set("after", 4, start, 35).ExpireBefore("after").Leads(4, 7);
         var read = await cluster.ReadAsync();
 
-        var checks = new RepositoryJudge("zabbix", read.Read.Repositories[0], [], TimeSpan.Zero, At(60)).Judge();
+        var checks = new RepositoryAudit("zabbix", read.Read.Repositories[0], [], TimeSpan.Zero, At(60)).Judge();
 
         Assert.Equal(CheckStatus.Pass, checks.Single(check => check.Id == "repository.wal").Status);
         Assert.All(read.Windows, window => Assert.Equal(!window.Sets.Contains("after"), window.IsPastRetention));

@@ -96,7 +96,7 @@ public sealed class RunSuccessionTests
             Working = isWorking ? [run.Plan.Id] : [],
         };
 
-        var scenario = JudgeScenario.Of(new SampleDeployment().Where(all => all with { Leftovers = found }));
+        var scenario = ScenarioRules.Of(new SampleDeployment().Where(all => all with { Leftovers = found }));
 
         Assert.Equal($"{cmdlet} {run.Plan.Id}", scenario.Next);
         Assert.Equal(

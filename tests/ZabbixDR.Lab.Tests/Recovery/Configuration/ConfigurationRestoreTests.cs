@@ -79,7 +79,7 @@ public sealed class ConfigurationRestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Frontend_load_balancer_proxy_agent_and_name_server_lose_their_configuration_and_run_on_it_again()
     {
         const string Services = "haproxy named nginx php-fpm zabbix-agent zabbix-proxy zabbix-server";
@@ -148,7 +148,7 @@ public sealed class ConfigurationRestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Nodes_that_need_different_archives_are_restored_in_one_run()
     {
         var topology = _fixture.TopologyWith("directory: zabbix-config", $"directory: {_folder}");
@@ -165,7 +165,7 @@ public sealed class ConfigurationRestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task What_is_piped_is_restored_and_nothing_else()
     {
         await ShellAsync(
@@ -184,7 +184,7 @@ public sealed class ConfigurationRestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task The_archive_that_a_script_left_on_a_node_is_compared_and_restored_and_never_removed()
     {
         const string Name = "zabbix-config-20200314_030000.tar.gz";
@@ -231,7 +231,7 @@ public sealed class ConfigurationRestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_missing_owner_is_reported_before_anything_is_changed()
     {
         await ShellAsync(ZabbixHost, "useradd gone; cd /etc/zabbix; echo x >theirs; chown gone theirs");

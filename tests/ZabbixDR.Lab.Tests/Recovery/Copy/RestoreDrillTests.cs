@@ -47,7 +47,7 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
 
     // The WAL has its absolute path, and PostgreSQL replays into it.
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_tablespace_that_is_younger_than_the_backup_is_not_written_to()
     {
         fixture.Session.Run("Invoke-PgBackRestBackup Incr -Confirm:$false").Require();
@@ -94,7 +94,7 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_library_that_was_uninstalled_since_the_backup_is_not_loaded()
     {
         await Lab.QueryAsync(_leader, "postgres", "ALTER SYSTEM SET shared_preload_libraries = 'gone'");
@@ -186,7 +186,7 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task One_that_chance_names_passes_every_check_and_clears_what_a_lost_drill_left()
     {
         await Lab.ExecCheckedAsync(
@@ -225,7 +225,7 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task An_index_out_of_order_and_a_page_that_rotted_before_the_backup_are_found()
     {
         // Its order is turned round once the index is built: no byte of it is wrong, and no search
@@ -300,7 +300,7 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Where_the_disk_space_is_too_small_it_is_refused_and_where_the_recovery_fills_it_it_ends()
     {
         // The set does not fit at first. Then another program fills the disk while this WAL is replayed.
@@ -335,7 +335,7 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_node_for_drills_that_does_not_see_the_set_is_passed_over_and_one_that_is_none_is_refused()
     {
         var topology = fixture.TopologyWith("roles: [zabbix-server]", "roles: [zabbix-server, scratch]");

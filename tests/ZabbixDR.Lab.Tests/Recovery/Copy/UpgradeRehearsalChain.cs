@@ -33,7 +33,7 @@ public abstract class UpgradeRehearsalChain(LabFixture fixture) : RecoveryChain(
 }
 
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestRun.GenerationTrait, "plain")]
 public sealed class ClusterRehearsalTests(LabFixture fixture) : UpgradeRehearsalChain(fixture)
 {
@@ -47,7 +47,7 @@ public sealed class ClusterRehearsalTests(LabFixture fixture) : UpgradeRehearsal
 }
 
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestRun.GenerationTrait, "single")]
 public sealed class SingleServerRehearsalTests(LabFixture fixture) : UpgradeRehearsalChain(fixture)
 {

@@ -49,7 +49,7 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task What_is_refused_and_WhatIf_change_nothing()
     {
         await LoseAsync("etcd-1");
@@ -121,7 +121,7 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_fence_outlasts_a_reboot_and_a_person()
     {
         await LoseAsync("etcd-1", "etcd-2");
@@ -150,7 +150,7 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Where_a_node_is_lost_in_the_middle_a_new_run_continues_without_it()
     {
         await LoseAsync("etcd-1", "etcd-2");
@@ -185,7 +185,7 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
 
     // During the copy, all members are stopped and blocked. The next step is the point of no return.
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_run_can_be_rolled_back_only_before_the_survivor_stands_alone()
     {
         await LoseAsync("etcd-1", "etcd-2");
@@ -210,7 +210,7 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
     }
 
     [Theory]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [InlineData("etcd-1", "etcd-2", "etcd-3")]
     [InlineData("etcd-2", "etcd-1", "etcd-3")]
     public async Task Any_two_may_be_lost(string survivor, string destroyed, string other)
@@ -226,7 +226,7 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
 
     // A follower keeps the commit index of the last write in a buffer, until the next write comes.
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task The_last_write_of_a_survivor_that_was_killed_reaches_the_members_that_join()
     {
         using var status = JsonDocument.Parse(await AskAsync("etcd-3", "endpoint", "status", "-w", "json"));
@@ -248,7 +248,7 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
     public static TheoryData<int?> Lines => JournalLines.UpTo(34);
 
     [Theory]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [MemberData(nameof(Lines))]
     public async Task A_killed_repair_is_resumed(int? line)
     {

@@ -61,7 +61,7 @@ public sealed class EtcdFreshTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Three_members_that_lost_their_data_come_back_with_users_and_Patronis_configuration_alone()
     {
         var snapshot = Save();
@@ -84,7 +84,7 @@ public sealed class EtcdFreshTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task After_a_reboot_without_etcd_the_server_with_the_newest_data_leads()
     {
         _fixture.Session.Run("Save-EtcdSnapshot").Require();
@@ -146,7 +146,7 @@ public sealed class EtcdFreshTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Without_a_snapshot_force_sets_up_the_topologys_user_and_Patronis_own()
     {
         if (!Lab.Plan.Generation.IsReference)
@@ -191,7 +191,7 @@ public sealed class EtcdFreshTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait("Generation", "reference")]
     public async Task Patronis_lost_user_comes_back_from_the_advised_snapshot_with_the_password_of_its_configuration()
     {
@@ -244,7 +244,7 @@ public sealed class EtcdFreshTests : IAsyncLifetime
 
     // The lines: 1 the plan, 2 the lock, 3 and 4 the snapshot's copy, 5 the intent of the seed.
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Killed_in_the_seed_in_its_copy_and_between_the_swaps_it_is_resumed()
     {
         var snapshot = Save();

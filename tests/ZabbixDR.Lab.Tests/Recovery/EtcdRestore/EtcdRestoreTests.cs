@@ -49,7 +49,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task After_another_runs_lock_is_removed_the_cluster_comes_back_from_the_loss_of_all_its_data()
     {
         await ForeignLockIsToldAndRemovedAsync();
@@ -176,7 +176,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_running_backup_blocks_a_run_and_a_run_blocks_a_backup()
     {
         const string Freeze = """for attempt in $(seq 1000); """
@@ -217,7 +217,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_damaged_snapshot_and_a_member_that_cannot_be_reached_are_refused_with_nothing_changed()
     {
         var damaged = Path.Combine(_folder, "damaged.db");
@@ -326,7 +326,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_full_disk_on_one_member_is_refused_and_one_that_fills_meanwhile_changes_no_member()
     {
         const string Member = "etcd-3";
@@ -382,7 +382,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
 
     // Line 37 is the outcome of the last member's start.
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_new_user_stops_the_run_and_a_rebooted_standby_leaves_the_primary_alone_that_no_Patroni_holds()
     {
         var leader = await Lab.LeaderAsync();
@@ -411,7 +411,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
 
     // Line 9 comes before the first Patroni is frozen.
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_run_that_is_resumed_after_a_switchover_gives_the_lead_to_nobody_and_is_rolled_back()
     {
         var leader = await Lab.LeaderAsync();
@@ -444,7 +444,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
     public static TheoryData<int?> Lines => JournalLines.UpTo(53);
 
     [Theory]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [MemberData(nameof(Lines))]
     public async Task A_killed_restore_of_a_database_without_a_checksum_is_resumed(int? line)
     {

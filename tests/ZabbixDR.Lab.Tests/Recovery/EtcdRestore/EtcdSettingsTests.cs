@@ -5,7 +5,7 @@ namespace ZabbixDR.Lab.Tests;
 /// JSON file by --config-file, and both a WAL directory of their own and Type=simple. The module has SSH alone.
 /// </summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class EtcdSettingsTests(LabFixture fixture) : IAsyncLifetime
 {
     private const string Wal = "/srv/etcd/wal";

@@ -51,12 +51,12 @@ public sealed class UndoTests : IAsyncLifetime
         JournalLines.IsExhaustive ? [1, 5, 11, 17, 22, 26, 28, 32, 38, 43, 49] : [5, 22, 28, 43];
 
     [Theory]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [MemberData(nameof(Lines))]
     public Task Killed_anywhere_it_is_rolled_back(int line) => KillAndUndoAsync(line);
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task The_rollback_is_killed_too_and_resumed()
     {
         await KilledOperator.RunAsync(Lab, _folder, $"Restore-EtcdSnapshot '{_snapshot}' -Confirm:$false", 34);
@@ -83,7 +83,7 @@ public sealed class UndoTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_run_that_fails_reports_the_state_of_each_node_and_is_rolled_back()
     {
         // Something lies where the old data is to go.
@@ -134,7 +134,7 @@ public sealed class UndoTests : IAsyncLifetime
     // In failsafe mode, Patroni demotes the primary only after the run has frozen the standby. An undo during that
     // restart is refused, so this needs a lab whose primary is demoted beforehand.
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestRun.GenerationTrait, "plain")]
     public async Task Where_there_was_no_data_before_Patroni_is_resumed_and_etcd_is_not_started_empty()
     {
@@ -172,7 +172,7 @@ public sealed class UndoTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_run_that_succeeded_is_rolled_back_only_with_the_old_data_and_keeps_what_was_restored()
     {
         var run = Assert.Single(

@@ -4,7 +4,7 @@ namespace ZabbixDR.Lab.Tests;
 /// All hosts are lost at once. The repository, a configuration archive and the operator's folder are left.
 /// </summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestMethod.MinutesTrait, "5")]
 public sealed class ClusterRestoreTests(LabFixture fixture) : IAsyncLifetime
 {

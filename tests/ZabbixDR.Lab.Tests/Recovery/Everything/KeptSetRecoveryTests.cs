@@ -4,7 +4,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>Recoveries from kept sets, after the later WAL and the history files have expired.</summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestMethod.MinutesTrait, "8")]
 public sealed class KeptSetRecoveryTests(LabFixture fixture, ITestOutputHelper output) : StorageGround(fixture, output)
 {

@@ -48,7 +48,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Without_a_quorum_the_service_continues_at_the_site_that_is_left_and_no_row_is_lost()
     {
         Assert.Equal("FencedNodeAnswers", Id(Failover("-To A -Fenced B").SingleError));
@@ -81,7 +81,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task With_a_quorum_it_continues_too_DNS_follows_and_a_dropped_table_comes_back_without_the_lost_site()
     {
         await LeadAsync("pg-siteA");
@@ -117,7 +117,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_survivor_that_was_not_synchronous_is_promoted_only_by_force_and_loses_what_was_said()
     {
         await LeadAsync("pg-siteA");
@@ -140,7 +140,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task After_a_split_brain_the_foreign_timeline_is_found_and_removed_before_a_restart_ends_the_service()
     {
         await LeadAsync("pg-siteA");
@@ -172,7 +172,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task If_the_old_members_run_without_the_site_of_the_failover_that_site_is_rebuilt()
     {
         await LeadAsync("pg-siteA");
@@ -201,7 +201,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
 
     // PostgreSQL at site A never gets beyond its start: the archive has a timeline that it cannot follow.
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_site_that_missed_what_the_other_one_did_before_its_loss_gets_it_from_the_archive()
     {
         await LeadAsync("pg-siteA");
@@ -229,7 +229,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_recovery_that_loses_its_site_is_abandoned_and_repeated_at_the_other_one()
     {
         await LeadAsync("pg-siteA");
@@ -250,7 +250,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_backup_that_loses_its_site_ends_and_the_next_one_is_made_at_the_other()
     {
         await LeadAsync("pg-siteA");
@@ -269,7 +269,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
 
     [Theory]
     [MemberData(nameof(Lines))]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_killed_failover_is_resumed(int? line)
     {
         await LeadAsync("pg-siteA");
@@ -288,7 +288,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
     // The old majority returns while its successor is being made, and reaches the survivor.
     [Theory]
     [MemberData(nameof(Delays))]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_lost_site_that_starts_in_the_middle_of_the_failover_costs_no_row(int seconds)
     {
         await LeadAsync("pg-siteB");
@@ -318,7 +318,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_lost_primary_that_is_back_and_leads_stops_the_run_until_a_switchover()
     {
         const string Resume = "Get-DrRun -ErrorAction Ignore | Resume-DrRun -Confirm:$false";

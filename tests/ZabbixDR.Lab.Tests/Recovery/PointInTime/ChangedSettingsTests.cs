@@ -4,7 +4,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>A point-in-time recovery without a primary, to a target with other passwords and settings.</summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class ChangedSettingsTests(LabFixture fixture) : PointInTimeGround(fixture)
 {
     [Fact]

@@ -5,7 +5,7 @@ namespace ZabbixDR.Lab.Tests;
 /// <summary>Point-in-time recoveries during which the operator, the cluster or a host does something else.</summary>
 [Collection(LabTestGroup.Name)]
 [Trait(TestMethod.MinutesTrait, "5")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class DisturbedRecoveryTests(LabFixture fixture) : PointInTimeGround(fixture)
 {
     private const string Resume = KilledOperator.Resume;

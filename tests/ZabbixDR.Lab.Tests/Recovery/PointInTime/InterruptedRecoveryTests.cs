@@ -2,7 +2,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>One point-in-time recovery that is killed again and again, and resumed by several operators.</summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestMethod.MinutesTrait, "5")]
 public sealed class InterruptedRecoveryTests(LabFixture fixture) : HistoryGround(fixture)
 {

@@ -3,7 +3,7 @@ namespace ZabbixDR.Lab.Tests;
 /// <summary>The rarer ways of a point-in-time recovery, and what the well-known runbook does instead.</summary>
 [Collection(LabTestGroup.Name)]
 [Trait(TestMethod.MinutesTrait, "25")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGround(fixture)
 {
     public static TheoryData<string> SynchronousModes => JournalLines.IsExhaustive ? ["On", "Off"] : ["Off"];

@@ -6,7 +6,7 @@ namespace ZabbixDR.Lab.Tests;
 /// </summary>
 [Collection(LabTestGroup.Name)]
 [Trait(TestMethod.MinutesTrait, "5")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class PointInTimeLayoutTests(LabFixture fixture) : PointInTimeGround(fixture)
 {
     private const string Resume = "Get-DrRun | Where-Object Status -in Failed, Unfinished | ";

@@ -14,7 +14,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
     private static readonly TimeSpan s_mostOutage = TimeSpan.FromSeconds(45);
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_dropped_table_is_back_to_the_row_and_the_service_runs_until_the_cutover()
     {
         var identifier = await Lab.QueryAsync(Leader, "zabbix", "SELECT system_identifier FROM pg_control_system()");
@@ -127,7 +127,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_saved_plan_and_a_resumed_run_clean_up_after_a_no()
     {
         const string Undone = "The run was rolled back. The service runs as before.";
@@ -146,7 +146,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Declined_at_the_prompt_it_leaves_the_service_as_it_was()
     {
         var started = await Lab.QueryAsync(Leader, "zabbix", "SELECT pg_postmaster_start_time()");
@@ -168,7 +168,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task It_recovers_further_without_a_second_restore()
     {
         await Lab.QueryAsync(Leader, "zabbix", $"INSERT INTO {Table} SELECT n, now() FROM generate_series(1, 10) n");
@@ -185,7 +185,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_target_that_cannot_be_reached_is_refused_and_nothing_is_stopped()
     {
         var started = await Lab.QueryAsync(Leader, "zabbix", "SELECT pg_postmaster_start_time()");
@@ -251,7 +251,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Until_the_new_timeline_is_archived_it_can_be_rolled_back()
     {
         var target = await LoseAsync();
@@ -281,7 +281,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_standby_without_its_fence_stops_the_run_and_a_dead_one_does_not_keep_the_service_down()
     {
         var target = await LoseAsync();

@@ -7,7 +7,7 @@ public sealed class PointInTimeWalVolumeTests(LabFixture fixture) : PointInTimeG
     private const string Wal = "/srv/pg_wal";
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestMethod.MinutesTrait, "5")]
     public async Task Each_server_keeps_its_link_whether_it_is_recovered_rewound_or_rebuilt()
     {

@@ -5,7 +5,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>What a recovery says about its data before that serves, and what it keeps the data from doing.</summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed partial class RecoveredDataTests(LabFixture fixture, ITestOutputHelper output)
     : PointInTimeGround(fixture)
 {

@@ -2,7 +2,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>Options that do not depend on each other, in one point-in-time recovery.</summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestRun.GenerationTrait, "reference")]
 public sealed class RecoveryOptionsTests(LabFixture fixture) : HistoryGround(fixture)
 {

@@ -3,7 +3,7 @@ namespace ZabbixDR.Lab.Tests;
 /// <summary>A point-in-time recovery on a file system with reflinks.</summary>
 [Collection(LabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "plain")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class ReflinkTests(LabFixture fixture, ITestOutputHelper output) : StorageGround(fixture, output)
 {
     private const string Sums = "SELECT (SELECT sum(n) FROM changed), to_regclass('later')";

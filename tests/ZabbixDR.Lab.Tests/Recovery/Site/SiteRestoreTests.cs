@@ -50,7 +50,7 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
     // The other site has the primary already, so the rebuild begins seconds after the loss. The lost Zabbix server
     // still looks alive in the database then.
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_destroyed_site_comes_back_on_new_hosts_and_no_confirmed_row_is_lost()
     {
         if (await Lab.LeaderAsync() == "pg-siteA")
@@ -97,7 +97,7 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait("Generation", "reference")]
     public async Task A_firewall_that_locks_the_module_out_is_rolled_back_and_a_failed_service_is_named()
     {
@@ -126,7 +126,7 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
 
     // On reference, etcd has a YAML file and Restart=always, so it keeps starting from the run's copy of that file.
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestRun.GenerationTrait, "reference")]
     public async Task Missing_packages_are_reported_first_and_then_a_run_that_is_killed_again_and_again_is_resumed()
     {

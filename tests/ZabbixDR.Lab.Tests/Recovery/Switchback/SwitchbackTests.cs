@@ -8,7 +8,7 @@ public sealed class SwitchbackTests(LabFixture fixture)
     private static readonly TimeSpan s_mostGap = TimeSpan.FromSeconds(20);
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task The_service_moves_to_the_other_site_and_home_without_a_lost_row()
     {
         var home = SiteOf(await fixture.Lab.LeaderAsync());
@@ -40,7 +40,7 @@ public sealed class SwitchbackTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task An_asynchronous_cluster_moves_without_a_lost_row_and_keeps_its_settings()
     {
         var leader = await fixture.Lab.LeaderAsync();
@@ -69,7 +69,7 @@ public sealed class SwitchbackTests(LabFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_site_without_a_streaming_standby_is_refused_and_nothing_changes()
     {
         var leader = await fixture.Lab.LeaderAsync();

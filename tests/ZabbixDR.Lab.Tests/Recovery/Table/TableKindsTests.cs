@@ -37,7 +37,7 @@ public sealed class TableKindsTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestRun.GenerationTrait, "reference")]
     public async Task Zabbix_s_audit_log_comes_back_under_another_name_and_DumpCommand_has_all_its_rows()
     {

@@ -87,7 +87,7 @@ public sealed class TableRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_dropped_partition_returns_to_its_place_from_a_restore_point_of_any_name()
     {
         const string Point = "before Tom's \\n \"change\", 5%p $HOME # größe\\";
@@ -105,7 +105,7 @@ public sealed class TableRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Ctrl_C_in_the_midst_of_the_transaction_changes_nothing_and_removes_the_copy()
     {
         var target = await TargetAsync();

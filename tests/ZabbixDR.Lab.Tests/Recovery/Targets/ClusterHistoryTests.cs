@@ -2,7 +2,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>A cluster whose primary no longer has the history of its archive, or of its standby.</summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestRun.GenerationTrait, "plain")]
 public sealed class ClusterHistoryTests(LabFixture fixture) : RecoveryChain(fixture)
 {

@@ -139,7 +139,7 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task An_audit_log_that_is_off_is_reported_and_the_housekeeper_is_marked()
     {
         await _api.StartAsync();
@@ -186,7 +186,7 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_drop_has_the_last_name_of_its_table_and_never_an_earlier_one()
     {
         var hasImages = await QueryAsync("SELECT current_setting('server_version_num')::int >= 160000") == "t";
@@ -204,7 +204,7 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_change_without_an_entry_is_found_once_and_named_before_it_is_undone()
     {
         await _api.StartAsync();

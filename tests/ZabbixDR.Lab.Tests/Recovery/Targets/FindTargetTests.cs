@@ -11,7 +11,7 @@ public sealed class FindTargetTests(LabFixture fixture, RepositoryCopy copy) : I
     private const string Scratch = "/var/tmp/zabbixdr-wal.*";
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Each_drop_truncation_and_mass_delete_is_found_with_its_number_its_rows_and_its_name()
     {
         var leader = copy.Leader;
@@ -117,7 +117,7 @@ public sealed class FindTargetTests(LabFixture fixture, RepositoryCopy copy) : I
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_segment_that_is_missing_in_the_middle_is_reported_and_what_lies_on_both_sides_is_found()
     {
         var stop = copy.Sets[^1].WalStop!;
@@ -141,7 +141,7 @@ public sealed class FindTargetTests(LabFixture fixture, RepositoryCopy copy) : I
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_damaged_segment_and_a_repository_that_is_away_are_errors_and_leave_nothing()
     {
         var stop = copy.Sets[^1].WalStop!;
@@ -175,7 +175,7 @@ public sealed class FindTargetTests(LabFixture fixture, RepositoryCopy copy) : I
     }
 
     [Theory]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [InlineData("")]
     [InlineData("/0*")]
     public async Task Ctrl_C_ends_the_reading_on_the_node_and_leaves_nothing_there(string whenThereIs)

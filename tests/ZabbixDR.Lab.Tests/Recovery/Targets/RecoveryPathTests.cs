@@ -44,7 +44,7 @@ public sealed class RecoveryPathTests(LabFixture fixture) : PointInTimeGround(fi
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_restored_copy_that_archives_is_not_followed_and_a_WAL_gap_stops_a_recovery_before_it_begins()
     {
         var timeline = await TimelineAsync();

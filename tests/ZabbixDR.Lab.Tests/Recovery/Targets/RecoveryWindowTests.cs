@@ -21,7 +21,7 @@ public sealed partial class RecoveryWindowTests(LabFixture fixture, RepositoryCo
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_WAL_gap_ends_the_window_and_a_moment_behind_it_is_refused()
     {
         var stop = copy.Sets[^1].WalStop!;

@@ -37,7 +37,7 @@ public sealed class ExactRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Hosts_of_a_mass_deletion_come_back_one_by_one_and_so_does_their_deleted_template()
     {
         var hasChunks = await _mail.QueryAsync("SELECT count(*) FROM pg_extension WHERE extname ~ 'timescale'") == "1";
@@ -87,7 +87,7 @@ public sealed class ExactRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_template_that_was_deleted_and_cleared_comes_back_with_the_values_of_its_hosts()
     {
         await AddValuesAsync();
@@ -101,7 +101,7 @@ public sealed class ExactRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Theory]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [InlineData("templateids")]
     [InlineData("templateids_clear")]
     public async Task An_unlinked_template_is_linked_again_by_its_name(string parameter)
@@ -116,7 +116,7 @@ public sealed class ExactRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_piped_unlinking_is_refused_while_a_key_is_taken_and_can_be_undone_for_one_host()
     {
         const string Piped =

@@ -96,7 +96,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_host_with_ten_thousand_items_comes_back()
     {
         var host = await _frontend.CreateAsync("host", """{"host":"core switch","groups":[{"groupid":"2"}]}""");
@@ -122,7 +122,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_host_comes_back_into_the_Zabbix_of_today()
     {
         var racks = await _frontend.CreateAsync("hostgroup", """{"name":"Racks"}""");
@@ -220,7 +220,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Its_problems_are_reported_again_though_the_server_reads_its_configuration_once_an_hour()
     {
         await ConfigureServersAsync("echo CacheUpdateFrequency=3600 >>");
@@ -254,7 +254,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_template_comes_back_by_its_name_and_a_name_that_is_taken_is_reported_at_once()
     {
         const string Groups = "\"groups\":[{\"groupid\":\"4\"}]";
@@ -277,7 +277,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
 
     // Zabbix's schema for TimescaleDB overrides the items' history period. The housekeeper then skips deleted items.
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestRun.GenerationTrait, "plain")]
     public async Task A_housekeeper_that_is_at_work_does_not_delete_the_values_again()
     {
@@ -325,7 +325,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task An_audit_log_that_tells_no_transaction_is_read_as_its_owner_and_the_WAL_tells_it()
     {
         await using var planted = await PlantedFunctions.OnAsync(Lab, "token");
@@ -352,7 +352,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_function_that_a_superuser_would_run_is_refused_before_the_copy_is_made()
     {
         await _frontend.DeleteAsync("host", await _frontend.CreateHostsAsync("db01"));
@@ -366,7 +366,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestRun.GenerationTrait, "reference")]
     public async Task So_is_a_function_that_sizes_the_chunks_of_a_hypertable()
     {
@@ -389,7 +389,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
 
     // The host that monitors a proxy usually has the proxy's name. Zabbix 6.0 keeps both in one table.
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_host_waits_for_its_visible_name_and_for_a_new_proxy_with_the_name_of_its_old_one()
     {
         var (newProxy, column) = _isZabbix6

@@ -13,7 +13,7 @@ internal sealed record TestMethod(string Name, bool IsExtended = false, string? 
     public const string GenerationTrait = "Generation";
 
     /// <summary>The value of the trait Category that marks the extended suite.</summary>
-    public const string ExtendedCategory = "Campaign";
+    public const string ExtendedCategory = "Extended";
 
     /// <summary>The value of the trait Category for the unit tests that --quick leaves out.</summary>
     public const string SlowCategory = "Slow";

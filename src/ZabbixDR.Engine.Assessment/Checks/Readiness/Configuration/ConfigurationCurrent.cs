@@ -9,7 +9,7 @@ using ZabbixDR.Engine.Observation.Drift;
 namespace ZabbixDR.Engine.Checks.Readiness.Configuration;
 
 /// <summary>The files of a node that differ from its archive, and its services beside those of its roles.</summary>
-internal sealed record NodeChanges(IReadOnlyList<string> Files, CompanionReading Companions);
+internal sealed record NodeChanges(IReadOnlyList<string> Files, AuxiliaryReading Companions);
 
 /// <summary>
 /// Each node has the services of its archive, and their main files have not changed. A rebuild would undo a change.
@@ -55,8 +55,8 @@ internal sealed class ConfigurationCurrent : Check<Fact<IReadOnlyList<NodeAnswer
             var archived = ConfigurationComparison.Find(manifest, path, node);
             var settings = await ReadNodeSettings.WithCredentialsAsync(deployment, node, stop).ConfigureAwait(false);
             var source = ConfigurationSource.Of(node, state.Topology, includeHostKeys: false);
-            var companions = await CompanionReading.ReadSharedAsync(deployment, node, stop).ConfigureAwait(false);
-            var ofCompanions = CompanionService.Of(state.Topology)
+            var companions = await AuxiliaryReading.ReadSharedAsync(deployment, node, stop).ConfigureAwait(false);
+            var ofCompanions = AuxiliaryService.Of(state.Topology)
                 .Where(service => companions.Services.Any(one => service.Is(one.Unit)))
                 .SelectMany(service => service.Files ?? []);
 
@@ -76,7 +76,7 @@ internal sealed class ConfigurationCurrent : Check<Fact<IReadOnlyList<NodeAnswer
         }
     }
 
-    internal static string RemedyForLostServices(string node, CompanionReading found) =>
+    internal static string RemedyForLostServices(string node, AuxiliaryReading found) =>
         (found.Lost.Count > 0 ? $"Run {LostServices.Rebuild(node)}." : "Get-DrConfigurationBackup lists older copies.")
         + $" If you have removed the services on purpose, run {LostServices.Accept([node])}.";
 

@@ -33,7 +33,7 @@ internal sealed class RestoreProven : Check<DrillRecords>
 
     /// <summary>The result.</summary>
     internal static DrCheck Evaluate(
-        IReadOnlyList<(string Node, ProvenRestore Drill)> drills,
+        IReadOnlyList<(string Node, TestedRestore Drill)> drills,
         DateTimeOffset now,
         TimeSpan limit,
         string? database = null)

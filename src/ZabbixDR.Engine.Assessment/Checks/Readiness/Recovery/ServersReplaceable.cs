@@ -56,7 +56,7 @@ internal sealed class ServersReplaceable : Check<IReadOnlyList<NodeAnswer<DataDi
     private static long? Needed(DeploymentState state) =>
         Repositories.UsableSets(state).MaxBy(set => set.StoppedAt) switch
         {
-            { } newest => RoomToRecover.Of(newest),
+            { } newest => RecoverySpace.Of(newest),
             _ when Unexamined.Repositories(state, "").Any() => null,
             _ => 0,
         };
@@ -74,7 +74,7 @@ internal sealed class ServersReplaceable : Check<IReadOnlyList<NodeAnswer<DataDi
         }
         catch (DrException failure)
         {
-            var (drill, _) = await DrException.TryAsync(() => ProvenRestore.ReadAsync(deployment, node, cancellation))
+            var (drill, _) = await DrException.TryAsync(() => TestedRestore.ReadAsync(deployment, node, cancellation))
                 .ConfigureAwait(false);
             return new DataDirectoryTrial(new(null, failure), drill?.Estimated);
         }

@@ -27,7 +27,7 @@ internal sealed class StanzaChecked : Check<Fact<string>>
         CheckContext context, DeploymentState state, CancellationToken cancellation) =>
         await DrException.TryAsync(async () =>
         {
-            var (good, failures) = await JudgeStanza
+            var (good, failures) = await StanzaCheck
                 .RunAsync(context.Deployment, context.Thresholds.TimeLimit, cancellation).ConfigureAwait(false);
             return failures.Count == 0 ? $"in {good.Count} of {good.Count} repositories" : throw failures[0];
         }).ConfigureAwait(false);

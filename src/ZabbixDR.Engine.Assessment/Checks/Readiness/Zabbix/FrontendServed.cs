@@ -30,7 +30,7 @@ internal sealed partial class FrontendServed : Check<NodeFact<DrCheck[]>[]>
             .DefaultIfEmpty(Verdict.Skipped(null, "no node has a web server that is enabled and serves the frontend"));
 
     /// <summary>The result for a node; none if it is not meant to serve the frontend.</summary>
-    public static DrCheck[] Of(DrTopologyNode node, FrontendAnswer[] answers, CompanionReading? services)
+    public static DrCheck[] Of(DrTopologyNode node, FrontendAnswer[] answers, AuxiliaryReading? services)
     {
         var hasRole = node.Roles.Contains(NodeRole.Frontend);
         var meant = answers.Where(one => one.State != "disabled" || hasRole
@@ -47,7 +47,7 @@ internal sealed partial class FrontendServed : Check<NodeFact<DrCheck[]>[]>
         {
             var answers = await FrontendAnswer.ReadAsync(state.Topology, node, cancellation).ConfigureAwait(false);
             var services = answers.Any(one => one.State == "disabled" || one.LacksSettings)
-                ? await CompanionReading.ReadSharedAsync(context.Deployment, node, cancellation).ConfigureAwait(false)
+                ? await AuxiliaryReading.ReadSharedAsync(context.Deployment, node, cancellation).ConfigureAwait(false)
                 : null;
             return Of(node.Definition, answers, services);
         });
@@ -92,7 +92,7 @@ internal sealed partial class FrontendServed : Check<NodeFact<DrCheck[]>[]>
     }
 
     // The packages enable the web server, even if nobody ever sets the frontend up.
-    private static DrCheck Unset(DrTopologyNode node, CompanionReading? services)
+    private static DrCheck Unset(DrTopologyNode node, AuxiliaryReading? services)
     {
         const string Finding = "the frontend has no zabbix.conf.php";
         var remedy = services?.FrontendFile is { } file

@@ -3,7 +3,7 @@ using ZabbixDR.Engine.Checks.Readiness.Configuration;
 namespace ZabbixDR.Engine.Checks.Readiness.Zabbix;
 
 /// <summary>The words of a node's HAProxy about health checks, and the node's services.</summary>
-internal sealed record LoadBalancerFacts(IReadOnlyList<string> Words, CompanionReading Companions);
+internal sealed record LoadBalancerFacts(IReadOnlyList<string> Words, AuxiliaryReading Companions);
 
 /// <summary>
 /// The load balancers run, and HAProxy closes the sessions to a server that is no longer the primary. By default it
@@ -55,19 +55,19 @@ internal sealed class LoadBalancerSessions : Check<IReadOnlyList<NodeAnswer<Load
 
         async Task<LoadBalancerFacts> AskAsync(INode node, CancellationToken stop) => new(
             (await node.RunAsync(command, stop).ConfigureAwait(false)).Lines,
-            await CompanionReading.ReadSharedAsync(context.Deployment, node, stop).ConfigureAwait(false));
+            await AuxiliaryReading.ReadSharedAsync(context.Deployment, node, stop).ConfigureAwait(false));
     }
 
-    private static IEnumerable<DrCheck> OfServices(string node, CompanionReading found) =>
+    private static IEnumerable<DrCheck> OfServices(string node, AuxiliaryReading found) =>
     [
-        .. found.Lost.Concat(found.LostWithoutArchive).Where(CompanionReading.IsLoadBalancer).Select(unit =>
+        .. found.Lost.Concat(found.LostWithoutArchive).Where(AuxiliaryReading.IsLoadBalancer).Select(unit =>
             Verdict.Fail(
                 node,
                 "running",
                 "lost",
                 $"{unit} is not enabled or not configured, although an archive had it",
                 ConfigurationCurrent.RemedyForLostServices(node, found))),
-        .. found.Down.Where(service => CompanionReading.IsLoadBalancer(service.Unit)).Select(service =>
+        .. found.Down.Where(service => AuxiliaryReading.IsLoadBalancer(service.Unit)).Select(service =>
             Verdict.Fail(
                 node,
                 "running",

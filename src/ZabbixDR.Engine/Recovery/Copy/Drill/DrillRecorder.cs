@@ -17,7 +17,7 @@ internal sealed record DrillRecorder(
         }
 
         var set = Script.Path.Set;
-        var (database, drill) = (set.SystemIdentifier, ProvenRestore.Of(result, set.SystemIdentifier));
+        var (database, drill) = (set.SystemIdentifier, TestedRestore.Of(result, set.SystemIdentifier));
 
         // A drill may skip pg_amcheck. It must not clear the warning about a damaged index.
         var skipsChecksums = Script.Request.Skipped.Contains(PgDrillSubject.Checksums);

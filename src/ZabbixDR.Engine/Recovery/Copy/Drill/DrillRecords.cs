@@ -6,7 +6,7 @@ namespace ZabbixDR.Engine.Recovery.Copy.Drill;
 /// <param name="Found">The records, each with its node.</param>
 /// <param name="Failures">One for each node that could not be read.</param>
 internal sealed record DrillRecords(
-    IReadOnlyList<(string Node, ProvenRestore Drill)> Found, IReadOnlyList<DrException> Failures)
+    IReadOnlyList<(string Node, TestedRestore Drill)> Found, IReadOnlyList<DrException> Failures)
 {
     /// <summary>The system identifier of the running database; null if no server tells it.</summary>
     public static string? DatabaseOf(DeploymentState state) => state.Servers.OrderBy(one => one != state.Primary)
@@ -16,7 +16,7 @@ internal sealed record DrillRecords(
     /// The drill that counts for a database: its newest one, passed or failed. A pass that is dated in the future would
     /// hide each later failure, so it comes last.
     /// </summary>
-    public (string? Node, ProvenRestore? Drill) Newest(string? database, DateTimeOffset now) =>
+    public (string? Node, TestedRestore? Drill) Newest(string? database, DateTimeOffset now) =>
         Found.OrderBy(one => one.Drill.FailedChecks is null && ClockSkew.IsInFuture(one.Drill.StartedAt, now))
             .ThenByDescending(one => one.Drill.StartedAt).FirstOrDefault(one => one.Drill.IsOf(database));
 
@@ -75,8 +75,8 @@ internal sealed record DrillRecords(
         DeploymentSession deployment, INode node, CancellationToken cancellation)
     {
         var both = await Task.WhenAll(
-            ProvenRestore.ReadAsync(deployment, node, cancellation),
-            ProvenRestore.ReadAsync(deployment, node, cancellation, passed: false)).ConfigureAwait(false);
-        return new([.. both.OfType<ProvenRestore>().Select(drill => (node.Name, drill))], []);
+            TestedRestore.ReadAsync(deployment, node, cancellation),
+            TestedRestore.ReadAsync(deployment, node, cancellation, passed: false)).ConfigureAwait(false);
+        return new([.. both.OfType<TestedRestore>().Select(drill => (node.Name, drill))], []);
     }
 }

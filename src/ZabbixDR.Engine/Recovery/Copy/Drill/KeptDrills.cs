@@ -6,7 +6,7 @@ namespace ZabbixDR.Engine.Recovery.Copy.Drill;
 /// </summary>
 /// <param name="Version">The version of the format.</param>
 /// <param name="Drills">The drills, each with its repository.</param>
-internal sealed record KeptDrills(int Version, IReadOnlyList<ProvenRestore> Drills)
+internal sealed record KeptDrills(int Version, IReadOnlyList<TestedRestore> Drills)
 {
     /// <summary>Reads each node that can run a drill.</summary>
     public static Task<DrillRecords> ReadAsync(DeploymentSession deployment, CancellationToken cancellation) =>
@@ -28,17 +28,17 @@ internal sealed record KeptDrills(int Version, IReadOnlyList<ProvenRestore> Dril
     /// <summary>Adds a drill to the file on its node.</summary>
     /// <exception cref="DrException"><c>ProvenRestoreUnreadable</c>, and those of <see cref="NodeFiles"/>.</exception>
     public static async Task AddAsync(
-        DeploymentSession deployment, IChangingNode node, ProvenRestore drill, IReadOnlyList<PgBackRestBackup> sets,
+        DeploymentSession deployment, IChangingNode node, TestedRestore drill, IReadOnlyList<PgBackRestBackup> sets,
         CancellationToken cancellation)
     {
         var before = await OfNodeAsync(deployment, node, cancellation).ConfigureAwait(false);
         var content = JsonSerializer.SerializeToUtf8Bytes(before.With(drill, sets));
-        await NodeFiles.WriteAsync(node, PathOf(deployment), content, ProvenRestore.Attributes, cancellation)
+        await NodeFiles.WriteAsync(node, PathOf(deployment), content, TestedRestore.Attributes, cancellation)
             .ConfigureAwait(false);
     }
 
     /// <summary>Adds a drill, and drops those of the sets that its repository no longer has.</summary>
-    public KeptDrills With(ProvenRestore drill, IReadOnlyList<PgBackRestBackup> sets) => new(1,
+    public KeptDrills With(TestedRestore drill, IReadOnlyList<PgBackRestBackup> sets) => new(1,
     [
         .. Drills.Prepend(drill).DistinctBy(one => (one.Repository, one.Set, one.FailedChecks is null))
             .Where(one => one.Repository != drill.Repository || sets.Any(one.Restored)),
@@ -46,7 +46,7 @@ internal sealed record KeptDrills(int Version, IReadOnlyList<ProvenRestore> Dril
 
     private static async Task<KeptDrills> OfNodeAsync(
         DeploymentSession deployment, INode node, CancellationToken cancellation) =>
-        await ProvenRestore.ReadFileAsync<KeptDrills>(node, PathOf(deployment), cancellation).ConfigureAwait(false)
+        await TestedRestore.ReadFileAsync<KeptDrills>(node, PathOf(deployment), cancellation).ConfigureAwait(false)
             is { Drills: not null } found ? found : new(1, []);
 
     private static string PathOf(DeploymentSession deployment) =>

@@ -89,7 +89,7 @@ public sealed class RunDrill
         {
             var random = request.Target is null ? RandomDrillTarget.Choose(read, request, Random.Shared) : null;
             search = (random ?? given) with { IsForCopy = true };
-            return new(read, await RecoveryJudge.RequireAsync(deployment, search, read, false, cancellation)
+            return new(read, await PathSelection.RequireAsync(deployment, search, read, false, cancellation)
                 .ConfigureAwait(false));
         }
     }
@@ -102,7 +102,7 @@ public sealed class RunDrill
             ? await ZabbixTrial.ReadAsync(deployment, request.ZabbixProgram, cancellation).ConfigureAwait(false)
             : null;
         (ZabbixTrial? Trial, PlaceProblem? Problem) tried = default;
-        var needed = RoomToRecover.Of(set) + wal;
+        var needed = RecoverySpace.Of(set) + wal;
         var place = await CopyPlace.FindAsync(deployment, request, set, needed, cancellation, TryAsync)
             .ConfigureAwait(false);
         return (place, tried.Trial);

@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Waits;
 
@@ -32,10 +32,10 @@ internal sealed record FreezePatroni : NodeStep, IAffectsHealthCheck
         Why = "Patroni's login to etcd refers to a raft index that the restored cluster has not reached: "
             + "Patroni would hang, and PostgreSQL would be demoted. "
             + "An old leader key must not change the primary either, not even after a reboot of the node.",
-        Commands = [.. UnitFence.SetCommands(patroni.Unit), Freeze(patroni.Unit).ToString()],
+        Commands = [.. ServiceBlock.SetCommands(patroni.Unit), Freeze(patroni.Unit).ToString()],
         Idempotent = true,
         Proof = "systemd has read the block, and Patroni's main process is frozen (state T) or not running.",
-        Undo = $"rm {UnitFence.PathFor(patroni.Unit)} "
+        Undo = $"rm {ServiceBlock.PathFor(patroni.Unit)} "
             + $"&& systemctl daemon-reload && systemctl kill --signal=CONT --kill-who=main {patroni.Unit}",
         TimeLimit = TimeSpan.FromMinutes(1),
         Unit = patroni.Unit,
@@ -54,9 +54,9 @@ internal sealed record FreezePatroni : NodeStep, IAffectsHealthCheck
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
-        if (!(await UnitFence.LookAsync(Seen, Unit, cancellation).ConfigureAwait(false)).Holds)
+        if (!(await ServiceBlock.LookAsync(Seen, Unit, cancellation).ConfigureAwait(false)).Holds)
         {
-            return StepState.NotDone($"{UnitFence.PathFor(Unit)} does not exist, or systemd has not read it");
+            return StepState.NotDone($"{ServiceBlock.PathFor(Unit)} does not exist, or systemd has not read it");
         }
 
         var report = await UnitReport.ReadAsync(Seen, Unit, cancellation).ConfigureAwait(false);
@@ -70,7 +70,7 @@ internal sealed record FreezePatroni : NodeStep, IAffectsHealthCheck
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        await UnitFence.SetAsync(Changed, Unit, Run, Reason, cancellation).ConfigureAwait(false);
+        await ServiceBlock.SetAsync(Changed, Unit, Run, Reason, cancellation).ConfigureAwait(false);
         if ((await UnitReport.ReadAsync(Seen, Unit, cancellation).ConfigureAwait(false)).IsDown)
         {
             return;

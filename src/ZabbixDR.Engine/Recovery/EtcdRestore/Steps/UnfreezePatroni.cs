@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Waits;
 
@@ -19,7 +19,7 @@ internal sealed record UnfreezePatroni : NodeStep, IAffectsHealthCheck
         What = "Unfreeze Patroni, or start it if its node was rebooted",
         Why = "etcd is down, as before the run. "
             + "Patroni then does what it would have done: without failsafe mode it demotes PostgreSQL.",
-        Commands = [.. UnitFence.LiftCommands(patroni.Unit), Thaw(patroni.Unit).ToString()],
+        Commands = [.. ServiceBlock.LiftCommands(patroni.Unit), Thaw(patroni.Unit).ToString()],
         Idempotent = true,
         Proof = "The block is gone, and Patroni's main process is not frozen.",
         Undo = $"systemctl kill --signal=STOP --kill-who=main {patroni.Unit}",
@@ -35,9 +35,9 @@ internal sealed record UnfreezePatroni : NodeStep, IAffectsHealthCheck
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
-        if (!(await UnitFence.LookAsync(Seen, Unit, cancellation).ConfigureAwait(false)).IsLifted)
+        if (!(await ServiceBlock.LookAsync(Seen, Unit, cancellation).ConfigureAwait(false)).IsLifted)
         {
-            return StepState.NotDone($"{UnitFence.PathFor(Unit)} exists, or systemd still uses it");
+            return StepState.NotDone($"{ServiceBlock.PathFor(Unit)} exists, or systemd still uses it");
         }
 
         var report = await UnitReport.ReadAsync(Seen, Unit, cancellation).ConfigureAwait(false);
@@ -48,7 +48,7 @@ internal sealed record UnfreezePatroni : NodeStep, IAffectsHealthCheck
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        await UnitFence.LiftAsync(Changed, Unit, cancellation).ConfigureAwait(false);
+        await ServiceBlock.LiftAsync(Changed, Unit, cancellation).ConfigureAwait(false);
         var isFrozen = (await UnitReport.ReadAsync(Seen, Unit, cancellation).ConfigureAwait(false)).IsFrozen;
         var command = isFrozen ? Thaw(Unit) : AsRoot("systemctl", "start", "--no-block", Unit);
         await Changed.RunAsync(command, cancellation).ConfigureAwait(false);

@@ -140,11 +140,11 @@ internal sealed record SurvivingData(string Data, ILookup<string, string> Found)
                 + "place. Then repeat the command.");
         }
 
-        var beside = await DataRoom.ReadAsync(server, AsOwner.FolderOf(Data), cancellation).ConfigureAwait(false);
+        var beside = await DataFreeSpace.ReadAsync(server, AsOwner.FolderOf(Data), cancellation).ConfigureAwait(false);
         var wal = long.Parse(Found["occupied"].FirstOrDefault("0"), CultureInfo.InvariantCulture);
         if (IsMountPoint)
         {
-            var within = await DataRoom.ReadAsync(server, Data, cancellation).ConfigureAwait(false);
+            var within = await DataFreeSpace.ReadAsync(server, Data, cancellation).ConfigureAwait(false);
             Require(needed, within.Free + within.Used);
             Require(wal + within.Used, beside.Free);
         }

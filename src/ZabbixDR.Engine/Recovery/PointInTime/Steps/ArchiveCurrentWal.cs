@@ -123,7 +123,7 @@ internal sealed record ArchiveCurrentWal : NodeStep
     // that is archived when the primary stops, which nothing would prove.
     private async Task<bool> IsArchivedAsync(PointInTimeRequest request, CancellationToken cancellation)
     {
-        var judging = () => RecoveryJudge.RequireAsync(Deployment, request.Search, isArchiving: false, cancellation);
+        var judging = () => PathSelection.RequireAsync(Deployment, request.Search, isArchiving: false, cancellation);
         return request.Target.Kind != RecoveryTargetKind.Latest
             && (await DrException.TryAsync(judging).ConfigureAwait(false)).Value is not null;
     }

@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
 
@@ -93,7 +93,7 @@ internal sealed record VerifyServersStopped : RunStep
 
         var node = RunNodes.Observe(name);
         var asking = ServerState.ReadAsync(Deployment.Postgres, node, cancellation);
-        var reading = UnitFence.ReadWithUnitAsync(node, unit, cancellation);
+        var reading = ServiceBlock.ReadWithUnitAsync(node, unit, cancellation);
         await Task.WhenAll(asking, reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (reading.Exception?.InnerException is DrException { MayBeOff: true })
         {
@@ -118,6 +118,6 @@ internal sealed record VerifyServersStopped : RunStep
         "Checking that the other servers are still stopped",
         seen,
         $"Somebody started it on the old data. Stop it (systemctl stop {unit}, and check that PostgreSQL ends). "
-            + $"Block it again ({UnitFence.PathFor(unit)}, AssertPathExists=! of its own path; "
+            + $"Block it again ({ServiceBlock.PathFor(unit)}, AssertPathExists=! of its own path; "
             + "systemctl daemon-reload). Then resume the run.");
 }

@@ -28,7 +28,7 @@ internal sealed record VerifyTargetReachable : RunStep
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
-        var (_, path) = await RecoveryJudge.RequireAsync(Deployment, Request.Search, isArchiving: false, cancellation)
+        var (_, path) = await PathSelection.RequireAsync(Deployment, Request.Search, isArchiving: false, cancellation)
             .ConfigureAwait(false);
         return path.Timeline == Timeline ? StepState.Done(path.Why) : throw TimelineMoved(path);
     }

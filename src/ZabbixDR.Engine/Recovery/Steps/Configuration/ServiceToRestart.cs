@@ -14,7 +14,7 @@ internal sealed partial record ServiceToRestart(string Unit, ServiceKind Kind)
     public bool IsStopped { get; init; }
 
     /// <summary>Whether its restart can keep this machine from connecting to the node.</summary>
-    public bool CanLockOut => CompanionService.IsFirewall(Unit) || Unit is "ssh.service" or "sshd.service";
+    public bool CanLockOut => AuxiliaryService.IsFirewall(Unit) || Unit is "ssh.service" or "sshd.service";
 
     // Debian has the version in the name: php8.4-fpm.service.
     private const string Php = "php*fpm.service";
@@ -135,7 +135,7 @@ internal sealed partial record ServiceToRestart(string Unit, ServiceKind Kind)
             if (OwnUnit().Match(path) is { Success: true } unit)
             {
                 // systemd has no state for a template, such as postgresql@.service, and cannot restart it.
-                var isOfDatabase = unit.Groups[1].Value == CompanionService.FileOf(UnitName(units.DatabaseUnit));
+                var isOfDatabase = unit.Groups[1].Value == AuxiliaryService.FileOf(UnitName(units.DatabaseUnit));
                 found.Add(isOfDatabase ? units.DatabaseUnit : unit.Groups[1].Value);
             }
 

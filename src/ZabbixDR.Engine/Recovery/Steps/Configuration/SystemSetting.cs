@@ -50,7 +50,7 @@ internal sealed record SystemSetting(SystemSettingKind Kind, IReadOnlyList<strin
     public static IReadOnlyList<SystemSetting> Of(IEnumerable<string> paths, IEnumerable<string>? units = null)
     {
         var files = s_files.Select(kind => new SystemSetting(kind.Kind, [.. paths.Where(kind.Files.Include)]));
-        var firewalls = (units ?? []).Where(CompanionService.IsFirewall)
+        var firewalls = (units ?? []).Where(AuxiliaryService.IsFirewall)
             .Select(unit => new SystemSetting(SystemSettingKind.Firewall, [unit]));
         return [.. files.Where(setting => setting.Items.Count > 0).Concat(firewalls).OrderBy(setting => setting.Kind)];
     }

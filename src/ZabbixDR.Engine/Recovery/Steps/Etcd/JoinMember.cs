@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
@@ -7,7 +7,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
 /// Starts etcd without data on a node, with the settings to join the existing cluster or to found a new one. The
 /// settings are files under /run, which a reboot deletes. Once etcd has data, it ignores them.
 /// </summary>
-internal sealed record JoinMember : NodeStep, ILiftsFence, IChangesEtcdMembers
+internal sealed record JoinMember : NodeStep, ILiftsBlock, IChangesEtcdMembers
 {
     private const string Script =
         """
@@ -53,7 +53,7 @@ internal sealed record JoinMember : NodeStep, ILiftsFence, IChangesEtcdMembers
         Commands =
         [
             .. SettingsOf(member, cluster, state).Describe(member.DropIn),
-            $"rm -f {UnitFence.PathFor(member.Unit)}",
+            $"rm -f {ServiceBlock.PathFor(member.Unit)}",
             "systemctl daemon-reload",
             $"systemctl start --no-block {member.Unit}",
         ],
@@ -66,7 +66,7 @@ internal sealed record JoinMember : NodeStep, ILiftsFence, IChangesEtcdMembers
         File = member.Variables,
         Mark = member.AsideMark,
         Cluster = cluster,
-        Fence = UnitFence.PathFor(member.Unit),
+        Fence = ServiceBlock.PathFor(member.Unit),
         State = state,
         Settings = SettingsOf(member, cluster, state),
     };

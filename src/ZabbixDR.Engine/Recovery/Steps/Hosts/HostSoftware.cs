@@ -29,7 +29,7 @@ internal static partial class HostSoftware
     {
         var old = archived?.Files;
         var units = OldUnits.Of(old, host.Units, deployment.Topology);
-        var vital = host.Units.Concat(units.Services.Intersect([CompanionService.PoolerUnit(deployment.Topology)]));
+        var vital = host.Units.Concat(units.Services.Intersect([AuxiliaryService.PoolerUnit(deployment.Topology)]));
         var files = new RestoredFiles(deployment.Configuration, archived, host.Node);
         units = await WithoutJobsAsync(units, old, files, cancellation).ConfigureAwait(false);
         var repositories = (deployment.Topology.PgBackRest?.Repositories ?? []).Where(one => one.Type.IsFileSystem())
@@ -114,7 +114,7 @@ internal static partial class HostSoftware
         var jobs = new List<string>();
         foreach (var unit in units.Services.Where(unit => OldUnits.IsWritten(old, unit)))
         {
-            var file = $"/etc/systemd/system/{CompanionService.FileOf(unit)}";
+            var file = $"/etc/systemd/system/{AuxiliaryService.FileOf(unit)}";
             var text = await files.ReadAsync(file, cancellation).ConfigureAwait(false) ?? "";
             var isJob = OneShot().IsMatch(text) || OldUnits.IsWritten(old, UnixPath.WithExtension(unit, ".timer"));
             jobs.AddRange(isJob ? [unit] : []);

@@ -10,7 +10,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 internal sealed record OldUnits(IReadOnlyList<string> Own, IReadOnlyList<string> Services, IReadOnlyList<string> Others)
 {
     // Mail servers and certificate renewal. Only an archive with configuration.hostFiles has all their settings.
-    private static readonly CompanionService[] s_ofNeeds =
+    private static readonly AuxiliaryService[] s_ofNeeds =
     [
         new("postfix.service", "/etc/postfix"),
         new("exim*.service", "/etc/exim*"),
@@ -34,7 +34,7 @@ internal sealed record OldUnits(IReadOnlyList<string> Own, IReadOnlyList<string>
                 || unit.StartsWith("zabbixdr", StringComparison.Ordinal))
             .ToLookup(unit => UnixPath.Extension(unit) == ".service");
         var companions =
-            from service in CompanionService.Of(topology)
+            from service in AuxiliaryService.Of(topology)
             from unit in enabled.Where(service.Is)
             where service.Settings is null || Has(old, service.Settings) || old?.References is not null
             select unit;
@@ -50,7 +50,7 @@ internal sealed record OldUnits(IReadOnlyList<string> Own, IReadOnlyList<string>
 
     /// <summary>Whether the archive has the file of a unit.</summary>
     public static bool IsWritten(ManifestNode? old, string unit) =>
-        new[] { unit, CompanionService.FileOf(unit) }
+        new[] { unit, AuxiliaryService.FileOf(unit) }
             .Any(name => Has(old, $"/etc/systemd/system/{name}") || Has(old, $"/usr/lib/systemd/system/{name}"));
 
     private static bool Has(ManifestNode? old, string path) => old?.Entries.Any(entry => entry.Path == path) is true;

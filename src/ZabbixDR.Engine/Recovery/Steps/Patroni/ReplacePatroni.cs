@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Patroni;
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Prerequisites;
 using ZabbixDR.Engine.Runs.Waits;
@@ -50,7 +50,7 @@ internal sealed record ReplacePatroni : NodeStep, IAffectsHealthCheck
             : "There is already a leader, and this server follows it.",
         Commands =
         [
-            .. UnitFence.LiftCommands(patroni.Unit),
+            .. ServiceBlock.LiftCommands(patroni.Unit),
             Kill(patroni.Unit).ToString(),
             Start(patroni.Unit).ToString(),
         ],
@@ -83,9 +83,9 @@ internal sealed record ReplacePatroni : NodeStep, IAffectsHealthCheck
             return StepState.NotDone(report.IsFrozen ? "the old process is frozen" : $"{Unit} is {report.ActiveState}");
         }
 
-        if (!(await UnitFence.LookAsync(Seen, Unit, cancellation).ConfigureAwait(false)).IsLifted)
+        if (!(await ServiceBlock.LookAsync(Seen, Unit, cancellation).ConfigureAwait(false)).IsLifted)
         {
-            return StepState.NotDone($"{UnitFence.PathFor(Unit)} exists, or systemd still uses it");
+            return StepState.NotDone($"{ServiceBlock.PathFor(Unit)} exists, or systemd still uses it");
         }
 
         var reading = () => Deployment.Patroni.GetStatusAsync(Seen, cancellation);
@@ -103,7 +103,7 @@ internal sealed record ReplacePatroni : NodeStep, IAffectsHealthCheck
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        await UnitFence.LiftAsync(Changed, Unit, cancellation).ConfigureAwait(false);
+        await ServiceBlock.LiftAsync(Changed, Unit, cancellation).ConfigureAwait(false);
         if ((await UnitReport.ReadAsync(Seen, Unit, cancellation).ConfigureAwait(false)).IsFrozen)
         {
             await Changed.RunAsync(Kill(Unit), cancellation).ConfigureAwait(false);

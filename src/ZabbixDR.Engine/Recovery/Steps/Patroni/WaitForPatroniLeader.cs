@@ -3,7 +3,7 @@ using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
@@ -136,7 +136,7 @@ internal sealed record WaitForPatroniLeader : RunStep
         return !(await Task.WhenAll(reading).ConfigureAwait(false)).Contains(false);
 
         async Task<bool> IsStoppedAsync(INode node) =>
-            (await UnitFence.LookAsync(node, unit, cancellation).ConfigureAwait(false)).IsThere
+            (await ServiceBlock.LookAsync(node, unit, cancellation).ConfigureAwait(false)).IsThere
             || (await UnitProperties.ReadAsync(node, unit, "ActiveState,MainPID", cancellation)
                 .ConfigureAwait(false))["ActiveState"] == "inactive";
     }

@@ -139,7 +139,8 @@ internal sealed record ServerToRecover(
         var hasData = await HasDataAsync(hasSettings: false, cancellation).ConfigureAwait(false);
 
         // An empty directory may have a file system of its own, and is filled in place.
-        var room = await DataRoom.ReadAsync(this, hasData ? Parent : DataDirectory, cancellation).ConfigureAwait(false);
+        var room = await DataFreeSpace.ReadAsync(this, hasData ? Parent : DataDirectory, cancellation)
+            .ConfigureAwait(false);
         try
         {
             room.Require(this, needed, isMoved: hasData);
@@ -172,13 +173,13 @@ internal sealed record ServerToRecover(
     /// <exception cref="DrException"><c>DataDirectoryUnfit</c>, <c>DataRoomMissing</c>.</exception>
     public async Task<FreeSpace> RequireReplaceableAsync(long needed, CancellationToken cancellation)
     {
-        var room = await DataRoom.ReadAsync(this, Parent, cancellation).ConfigureAwait(false);
+        var room = await DataFreeSpace.ReadAsync(this, Parent, cancellation).ConfigureAwait(false);
         var leaves = new FreeSpace(Parent, FreeSpace.Of(room.Size));
 
         // The data may have grown since the backup, and the copy grows likewise while it recovers. The WAL of
         // another volume moves into the old data.
-        room = room with { Obstacles = [.. room.Obstacles.Where(one => one != DataRoom.LinkedWal)] };
-        var copy = Math.Max(needed, room.Used + RoomToRecover.Prefetched);
+        room = room with { Obstacles = [.. room.Obstacles.Where(one => one != DataFreeSpace.LinkedWal)] };
+        var copy = Math.Max(needed, room.Used + RecoverySpace.Prefetched);
         room.Require(this, copy + (Wal?.Size ?? 0) + leaves.Bytes, isMoved: true);
         return leaves;
     }

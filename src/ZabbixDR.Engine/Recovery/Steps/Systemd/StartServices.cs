@@ -21,7 +21,7 @@ internal sealed record StartServices : NodeStep
 
     /// <summary>Plans the step; null if there is no unit. A firewall is left out: it needs a rollback.</summary>
     public static StartServices? Plan(INode node, IReadOnlyList<string> services, string run) =>
-        services.Where(unit => !CompanionService.IsFirewall(unit)).ToList() is not [_, ..] units ? null : new()
+        services.Where(unit => !AuxiliaryService.IsFirewall(unit)).ToList() is not [_, ..] units ? null : new()
         {
             Id = $"services-{node.Name}",
             Node = node.Name,
@@ -72,7 +72,7 @@ internal sealed record StartServices : NodeStep
         }
 
         await Clock.DelayAsync(s_settle, cancellation).ConfigureAwait(false);
-        var pooler = Units.Intersect([CompanionService.PoolerUnit(Deployment.Topology)]);
+        var pooler = Units.Intersect([AuxiliaryService.PoolerUnit(Deployment.Topology)]);
         if (await FailedUnits.FindAsync(Seen, pooler, cancellation).ConfigureAwait(false) is [var unit])
         {
             var finding = await FailedUnits.DescribeAsync(Seen, [unit], cancellation).ConfigureAwait(false);

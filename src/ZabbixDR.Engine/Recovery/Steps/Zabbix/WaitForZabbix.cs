@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Zabbix;
@@ -105,7 +105,8 @@ internal sealed record WaitForZabbix : RunStep
         var unit = new NodePaths(Deployment.Topology, PlatformLayout.Debian).UnitOf(Role)!;
         var hosts = Deployment.Nodes.With(Role).Where(node => !_mayStart && RunNodes.IsReached(node.Name));
         var blocks = await Task.WhenAll(
-            hosts.Select(node => DrException.TryAsync(() => UnitFence.ReadBlockAsync(node, Role, unit, cancellation))))
+            hosts.Select(node =>
+                DrException.TryAsync(() => ServiceBlock.ReadBlockAsync(node, Role, unit, cancellation))))
             .ConfigureAwait(false);
         _mayStart = blocks is [] || blocks.Any(block => block.Value is null);
         return _mayStart ? null : string.Join("; ", blocks.Select(block => block.Value));

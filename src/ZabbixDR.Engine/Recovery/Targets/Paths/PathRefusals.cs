@@ -35,7 +35,7 @@ internal static class PathRefusals
         + (windows.Windows.All(FollowedWindows.IsOfEarlierDatabase)
             ? " After an upgrade, run Initialize-PgBackRestStanza -Upgrade, and take a full backup."
             : "")
-        + (meant is null ? "" : $" {WayBack.To(meant, windows.ServerUnit, windows.PostgresVersion)}");
+        + (meant is null ? "" : $" {DowngradeAdvice.To(meant, windows.ServerUnit, windows.PostgresVersion)}");
 
     public static string Names(IEnumerable<PgRecoveryWindow> windows) =>
         string.Join(", ", windows.GroupBy(window => window.Timeline).OrderBy(timeline => timeline.Key).Select(Name));

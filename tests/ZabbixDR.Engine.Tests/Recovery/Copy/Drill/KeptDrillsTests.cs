@@ -24,7 +24,7 @@ public sealed class KeptDrillsTests
     [InlineData("drill.amcheck", CheckStatus.Warn)]
     public void A_failure_is_reported_until_the_same_set_passes(string failed, CheckStatus status)
     {
-        ProvenRestore[] drills =
+        TestedRestore[] drills =
             [Drill("year", 3, failed), Drill("month", 2), Drill("year", 1) with { Repository = 2 }];
 
         var check = Assert.Single(KeptSetsRestored.Evaluate(s_sets, On(drills), s_now));
@@ -70,12 +70,12 @@ public sealed class KeptDrillsTests
     private static PgBackRestBackup Kept(string label, int days) =>
         DrillSamples.Set(label, s_now.AddDays(-days)) with { KeptAs = PgBackRestKeep.Protected };
 
-    private static ProvenRestore Drill(string set, int days, string? failed = null) =>
+    private static TestedRestore Drill(string set, int days, string? failed = null) =>
         new(set, "its end", s_now.AddDays(-days), TimeSpan.Zero)
         {
             Repository = 1,
             FailedChecks = failed is null ? null : [failed],
         };
 
-    private static DrillRecords On(params ProvenRestore[] drills) => new([.. drills.Select(one => ("a", one))], []);
+    private static DrillRecords On(params TestedRestore[] drills) => new([.. drills.Select(one => ("a", one))], []);
 }

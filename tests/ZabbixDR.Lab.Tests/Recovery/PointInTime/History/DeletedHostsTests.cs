@@ -101,5 +101,5 @@ public sealed class DeletedHostsOnReferenceTests(LabFixture fixture) : DeletedHo
 
 [Collection(LabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "plain")]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class DeletedHostsOnPlainTests(LabFixture fixture) : DeletedHostsTests(fixture);

@@ -2,7 +2,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>History is carried in databases and at moments that make it hard.</summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 [Trait(TestMethod.MinutesTrait, "5")]
 public sealed class RestoreHistoryTests(LabFixture fixture) : HistoryGround(fixture)
 {

@@ -2,7 +2,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>The rule "Databases" discovers a rule for each database, which discovers items and hosts.</summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class NestedDiscoveryTests(LabFixture fixture) : IAsyncLifetime
 {
     private const string Databases = """[{"{#DB}":"a"},{"{#DB}":"b"}]""";

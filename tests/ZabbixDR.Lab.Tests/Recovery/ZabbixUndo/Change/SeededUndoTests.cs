@@ -2,7 +2,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>Changes are undone in a random order, while values, discovery and autoregistration go on.</summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class SeededUndoTests(LabFixture fixture) : IAsyncLifetime
 {
     private const string Values = "FROM history_uint JOIN items USING (itemid) "

@@ -4,7 +4,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>The copy without large tables, with each kind of backup set and table. Run it on each generation.</summary>
 [Collection(LabTestGroup.Name)]
-[Trait("Category", "Campaign")]
+[Trait("Category", "Extended")]
 public sealed class TemporaryCopyTests(LabFixture fixture) : IAsyncLifetime
 {
     private const string Stanza = "--stanza=zabbix-cluster";

@@ -86,7 +86,7 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_conflict_a_short_storage_period_and_a_namesake_are_named_before_a_copy_is_made()
     {
         await _frontend.DeleteAsync("host", await _frontend.CreateHostsAsync("twice"));
@@ -125,7 +125,7 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     [Trait(TestRun.GenerationTrait, "reference")]
     public async Task What_discovery_deleted_is_found_by_name_with_the_change_of_its_rule_and_comes_back()
     {
@@ -166,7 +166,7 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Without_entries_of_discovery_the_search_stops_and_its_advice_brings_the_items_back()
     {
         Assert.SkipWhen(await _frontend.IsZabbix6Async(), "Zabbix 6.0 always logs discovery.");
@@ -195,7 +195,7 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task A_running_proxy_collects_for_a_restored_item()
     {
         const string ProxyProcess = "systemctl show --value -p MainPID zabbix-proxy";
@@ -221,7 +221,7 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Trait("Category", "Extended")]
     public async Task Rows_that_do_not_fit_are_refused_and_a_repeat_needs_space_only_for_the_missing_ones()
     {
         try

@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Runs.Waits;
@@ -22,7 +22,7 @@ internal static class EtcdRepairUndoPlan
         async Task<DrObservation> ObserveAsync(FenceUnit step)
         {
             var node = deployment.Nodes.Get(step.Node!);
-            var fence = await UnitFence.LookAsync(node, step.Unit, cancellation).ConfigureAwait(false);
+            var fence = await ServiceBlock.LookAsync(node, step.Unit, cancellation).ConfigureAwait(false);
             var report = await UnitReport.ReadAsync(node, step.Unit, cancellation).ConfigureAwait(false);
             return new($"{node.Name} etcd", report.ActiveState + (fence.IsThere ? ", fenced" : ""));
         }

@@ -1,12 +1,12 @@
 using ZabbixDR.Engine.Etcd.Members;
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 using ZabbixDR.Engine.Runs.Prerequisites;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 
 /// <summary>Starts the survivor once with force-new-cluster. It keeps its data, without the other members.</summary>
-internal sealed record ForceNewCluster : NodeStep, ILiftsFence, IChangesEtcdMembers
+internal sealed record ForceNewCluster : NodeStep, ILiftsBlock, IChangesEtcdMembers
 {
     private const string Flag = "force-new-cluster=true";
 
@@ -26,7 +26,7 @@ internal sealed record ForceNewCluster : NodeStep, ILiftsFence, IChangesEtcdMemb
 
     public static ForceNewCluster Plan(MemberToRejoin member, TimeSpan limit)
     {
-        var (unit, file, fence) = (member.Unit, member.DropIn, UnitFence.PathFor(member.Unit));
+        var (unit, file, fence) = (member.Unit, member.DropIn, ServiceBlock.PathFor(member.Unit));
         var (data, copy) = (member.MemberPath, member.AsidePath);
         var wal = member.Wal is { } own ? $" && rm -r {own.Path} && cp -a {own.Aside} {own.Path}" : "";
         var settings = TemporarySettings.For(member, Flag, Snapshot);

@@ -1,7 +1,7 @@
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
-using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Blocks;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 

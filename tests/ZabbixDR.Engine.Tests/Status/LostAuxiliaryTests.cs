@@ -7,12 +7,12 @@ using ZabbixDR.Engine.Tests.Observation;
 namespace ZabbixDR.Engine.Tests.Status;
 
 /// <summary>A load balancer on a host without roles, or beside a role.</summary>
-public sealed class LostCompanionTests
+public sealed class LostAuxiliaryTests
 {
     private const string Haproxy = "haproxy.service";
 
     private static readonly SampleDeployment s_healthy = new();
-    private static readonly CompanionReading s_empty = new([], [Haproxy]) { Archive = "good" };
+    private static readonly AuxiliaryReading s_empty = new([], [Haproxy]) { Archive = "good" };
 
     [Fact]
     public void Everything_runs_if_the_services_of_its_archive_were_seen_to_be_active() =>
@@ -37,7 +37,7 @@ public sealed class LostCompanionTests
     {
         var state = s_healthy.WhereNode(SampleDeployment.A, node => node with { Companions = new(s_empty) });
 
-        Assert.Equal("No data or no configuration on pg-siteA (haproxy.service)", JudgeScenario.Of(state).Title);
+        Assert.Equal("No data or no configuration on pg-siteA (haproxy.service)", ScenarioRules.Of(state).Title);
     }
 
     // Restore-DrConfiguration starts no service, and has nothing to do if the files are in place.
@@ -51,7 +51,7 @@ public sealed class LostCompanionTests
         Assert.Contains(Command, Of(elsewhere with { LostWithoutArchive = [Haproxy] }).Decision);
         Assert.Contains(Command, ConfigurationCurrent.RemedyForLostServices(SampleServer.Host, lost));
 
-        static DrScenario Of(CompanionReading found) => JudgeScenario.Of(
+        static DrScenario Of(AuxiliaryReading found) => ScenarioRules.Of(
             SampleServer.Running.WithNode(SampleServer.Host, node => node with { Companions = new(found) }));
     }
 
@@ -103,7 +103,7 @@ public sealed class LostCompanionTests
     [Fact]
     public void Without_evidence_about_its_services_not_everything_is_known_to_run()
     {
-        Fact<CompanionReading>[] readings =
+        Fact<AuxiliaryReading>[] readings =
         [
             new(null, SampleAnswers.Silence),
             new(new([], [])),
@@ -114,13 +114,13 @@ public sealed class LostCompanionTests
     }
 
     // The fields are those of service-state.sh: the unit was last started 2 s ago.
-    private static CompanionReading Running(string state, int restarts = 0)
+    private static AuxiliaryReading Running(string state, int restarts = 0)
     {
         var service = ServiceReading.Parse(NodeRole.Frontend, Haproxy, [state, "2", $"{restarts}", "-", "-", "2", "-"]);
         return new([service], []) { Archive = "good" };
     }
 
-    private static DrScenario Judge(DeploymentState state, Fact<CompanionReading> services)
+    private static DrScenario Judge(DeploymentState state, Fact<AuxiliaryReading> services)
     {
         var balancer = new NodeReading(new("lb", "A", "10.1.0.9", null, []), NodeState.Reachable, null)
         {
@@ -128,6 +128,6 @@ public sealed class LostCompanionTests
             Uptime = TimeSpan.FromDays(1),
             Companions = services,
         };
-        return JudgeScenario.Of(new(state.Readings with { Nodes = [.. state.Nodes, balancer] }));
+        return ScenarioRules.Of(new(state.Readings with { Nodes = [.. state.Nodes, balancer] }));
     }
 }

@@ -1,7 +1,7 @@
 namespace ZabbixDR.Engine.Recovery.Targets;
 
 /// <summary>The space that the restore and the recovery of a backup set need.</summary>
-internal static class RoomToRecover
+internal static class RecoverySpace
 {
     /// <summary>The least space for prefetched WAL. fetch-wal.sh takes more only while much more is free.</summary>
     public const long Prefetched = 64L << 20;

@@ -9,7 +9,7 @@ namespace ZabbixDR.Engine.Recovery.Targets;
 /// asks the cluster for its current timeline, and follows another one only if the search names it. The path must start
 /// with an intact backup set and reach the target without missing WAL.
 /// </summary>
-public static class RecoveryJudge
+public static class PathSelection
 {
     /// <summary>
     /// Decides whether the cluster can be recovered to a target now, from the archived WAL. A real recovery is judged

@@ -10,7 +10,7 @@ namespace ZabbixDR.Engine.Recovery.Copy.Drill;
 /// <param name="Target">The target that was reached.</param>
 /// <param name="StartedAt">The start of the drill.</param>
 /// <param name="Elapsed">Its duration.</param>
-internal sealed record ProvenRestore(string Set, string Target, DateTimeOffset StartedAt, TimeSpan Elapsed)
+internal sealed record TestedRestore(string Set, string Target, DateTimeOffset StartedAt, TimeSpan Elapsed)
 {
     /// <summary>
     /// The time to restore the newest backup and its WAL at the pace of the drill; null if that is not known.
@@ -57,10 +57,10 @@ internal sealed record ProvenRestore(string Set, string Target, DateTimeOffset S
             : SystemIdentifier == database;
     }
 
-    public static ProvenRestore Of(PgRestoreDrill drill, string database)
+    public static TestedRestore Of(PgRestoreDrill drill, string database)
     {
         var failed = drill.Checks.Where(check => check.Status == CheckStatus.Fail).Select(check => check.Id);
-        return new ProvenRestore(drill.Set, $"{drill.Target}", drill.StartedAt, drill.Elapsed)
+        return new TestedRestore(drill.Set, $"{drill.Target}", drill.StartedAt, drill.Elapsed)
         {
             Estimated = drill.EstimatedRecovery,
             Version = 2,
@@ -73,7 +73,7 @@ internal sealed record ProvenRestore(string Set, string Target, DateTimeOffset S
     /// <summary>
     /// The record with the earlier failures that its drill did not check again; null if it would hide them as a pass.
     /// </summary>
-    public ProvenRestore? Keeping(IReadOnlyList<string> earlier) => FailedChecks switch
+    public TestedRestore? Keeping(IReadOnlyList<string> earlier) => FailedChecks switch
     {
         _ when earlier.Count == 0 => this,
         null => null,
@@ -94,9 +94,9 @@ internal sealed record ProvenRestore(string Set, string Target, DateTimeOffset S
 
     /// <summary>Reads the last one that passed on a node, or that failed; null if there was none.</summary>
     /// <exception cref="DrException"><c>ProvenRestoreUnreadable</c>, and those of <see cref="NodeFiles"/>.</exception>
-    public static Task<ProvenRestore?> ReadAsync(
+    public static Task<TestedRestore?> ReadAsync(
         DeploymentSession deployment, INode node, CancellationToken cancellation, bool passed = true) =>
-        ReadFileAsync<ProvenRestore>(node, PathOf(deployment, passed), cancellation);
+        ReadFileAsync<TestedRestore>(node, PathOf(deployment, passed), cancellation);
 
     public static async Task<T?> ReadFileAsync<T>(INode node, string path, CancellationToken cancellation)
         where T : class

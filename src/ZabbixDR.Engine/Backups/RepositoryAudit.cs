@@ -18,7 +18,7 @@ namespace ZabbixDR.Engine.Backups;
 /// <check id="repository.wal">The archive has no WAL gap within or after the backup sets, except by expiry.</check>
 /// <check id="repository.content">With -Full: every file matches its checksum.</check>
 /// </checks>
-internal sealed class RepositoryJudge(
+internal sealed class RepositoryAudit(
     string stanza,
     RepositoryContent content,
     IReadOnlyList<PgWaitingWal>? waiting,

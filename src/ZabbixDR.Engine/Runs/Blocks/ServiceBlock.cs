@@ -2,7 +2,7 @@ using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Waits;
 
-namespace ZabbixDR.Engine.Runs.Fences;
+namespace ZabbixDR.Engine.Runs.Blocks;
 
 /// <summary>
 /// Prevents the start of a service by a reboot, by systemd or by a person. A running service is not affected. The fence
@@ -10,7 +10,7 @@ namespace ZabbixDR.Engine.Runs.Fences;
 /// A mask would hide how the unit starts its program, which a later run must read. systemd also refuses to mask a unit
 /// file under /etc/systemd/system.
 /// </summary>
-internal static class UnitFence
+internal static class ServiceBlock
 {
     private const string Reload = "systemctl daemon-reload";
 
@@ -57,7 +57,7 @@ internal static class UnitFence
 
     /// <summary>The commands that remove the fence, for a plan.</summary>
     public static IEnumerable<string> LiftCommands(string unit) =>
-        [.. StartConfFence.LiftCommands(unit), $"rm -f -- {PathFor(unit)}", Reload];
+        [.. StartConfBlock.LiftCommands(unit), $"rm -f -- {PathFor(unit)}", Reload];
 
     public static IEnumerable<string> DisableCommands(string unit) =>
         [$"(write) {EnablerFor(unit)}: the next start enables the unit", $"systemctl disable {unit}"];
@@ -76,14 +76,14 @@ internal static class UnitFence
     }
 
     /// <summary>Reads the state of the fence.</summary>
-    public static async Task<UnitFenceState> LookAsync(INode node, string unit, CancellationToken cancellation)
+    public static async Task<ServiceBlockState> LookAsync(INode node, string unit, CancellationToken cancellation)
     {
         // Every user can read the directories of systemd's units.
         var file = NodeFiles.StatAsync(node, PathFor(unit), cancellation, user: null);
         var shown = UnitProperties.ReadAsync(node, unit, "NeedDaemonReload", cancellation);
         await Task.WhenAll(file, shown).ConfigureAwait(false);
         var isThere = await file.ConfigureAwait(false) is not null;
-        return new UnitFenceState(isThere, (await shown.ConfigureAwait(false))["NeedDaemonReload"] != "yes");
+        return new ServiceBlockState(isThere, (await shown.ConfigureAwait(false))["NeedDaemonReload"] != "yes");
     }
 
     /// <summary>Reads which run has set the fence; null if there is no fence.</summary>
@@ -111,7 +111,7 @@ internal static class UnitFence
     }
 
     /// <summary>Reads the fence and its service at the same time.</summary>
-    public static async Task<(UnitFenceState Fence, UnitReport Report)> ReadWithUnitAsync(
+    public static async Task<(ServiceBlockState Fence, UnitReport Report)> ReadWithUnitAsync(
         INode node, string unit, CancellationToken cancellation)
     {
         var (fence, report) = (LookAsync(node, unit, cancellation), UnitReport.ReadAsync(node, unit, cancellation));
@@ -133,7 +133,7 @@ internal static class UnitFence
     /// <summary>Removes the fence if it exists, and makes systemd reload the unit.</summary>
     public static async Task LiftAsync(IChangingNode node, string unit, CancellationToken cancellation)
     {
-        await StartConfFence.LiftAsync(node, unit, cancellation).ConfigureAwait(false);
+        await StartConfBlock.LiftAsync(node, unit, cancellation).ConfigureAwait(false);
         await node.RunAsync(Script($"the removal of the block of {unit}", LiftScript, PathFor(unit)), cancellation)
             .ConfigureAwait(false);
     }
@@ -155,7 +155,7 @@ internal static class UnitFence
 /// <summary>The state of a unit's fence.</summary>
 /// <param name="IsThere">Whether the file exists.</param>
 /// <param name="IsRead">Whether systemd has loaded the current files of the unit.</param>
-internal sealed record UnitFenceState(bool IsThere, bool IsRead)
+internal sealed record ServiceBlockState(bool IsThere, bool IsRead)
 {
     /// <summary>Whether the fence prevents the start of the unit.</summary>
     public bool Holds => IsThere && IsRead;

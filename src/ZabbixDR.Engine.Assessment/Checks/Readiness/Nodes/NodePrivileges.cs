@@ -1,7 +1,7 @@
 namespace ZabbixDR.Engine.Checks.Readiness.Nodes;
 
 /// <summary>The login user has the rights of a profile.</summary>
-internal sealed class NodeRights(DrRightsProfile profile) : NodeCheck<Fact<ObservingCommand>>
+internal sealed class NodePrivileges(DrRightsProfile profile) : NodeCheck<Fact<ObservingCommand>>
 {
     private readonly string _name = profile.ToString().ToLowerInvariant();
 

@@ -1,7 +1,7 @@
 namespace ZabbixDR.Engine.Topology;
 
 /// <summary>Writes the section for pgBackRest.</summary>
-internal static class PgBackRestText
+internal static class PgBackRestYaml
 {
     /// <summary>Writes the section; nothing if there are no settings.</summary>
     public static void Write(YamlWriter text, PgBackRestSettings? settings)

@@ -4,7 +4,7 @@ namespace ZabbixDR.Engine.Backups;
 /// Checks the repositories without the help of pgBackRest's verdict: its verify always exits with 0, and it reports a
 /// stanza with missing WAL as ok (pgbackrest#2502). Changes nothing, takes no lock and writes no log.
 /// </summary>
-public static class JudgeRepositories
+public static class RepositoryCheck
 {
     /// <summary>12 hours for reading everything, enough for terabytes.</summary>
     public static readonly TimeSpan DefaultTimeLimit = TimeSpan.FromHours(12);
@@ -46,8 +46,8 @@ public static class JudgeRepositories
                 continue;
             }
 
-            var content = RepositoryJudge.InService(repository, sets);
-            var judge = new RepositoryJudge(stanza, content, read.Waiting, request.ArchiveDelay, Clock.Now)
+            var content = RepositoryAudit.InService(repository, sets);
+            var judge = new RepositoryAudit(stanza, content, read.Waiting, request.ArchiveDelay, Clock.Now)
             {
                 Sets = sets,
                 HasPrimary = read.Cluster is { Primary: not null } or { IsSplit: true },
@@ -79,7 +79,7 @@ public static class JudgeRepositories
         return new PgBackRestRepositoryCheck
         {
             Stanza = stanza,
-            Id = RepositoryJudge.InfoId,
+            Id = RepositoryAudit.InfoId,
             Status = isFault ? CheckStatus.Fail : CheckStatus.Error,
             Finding = $"{failure.Finding}.",
             Consequence = isFault

@@ -9,7 +9,7 @@ namespace ZabbixDR.Engine.Observation;
 /// </summary>
 /// <param name="Services">The services that it has.</param>
 /// <param name="Lost">The units that it lacks, and that <see cref="Archive"/> has.</param>
-internal sealed record CompanionReading(IReadOnlyList<ServiceReading> Services, IReadOnlyList<string> Lost)
+internal sealed record AuxiliaryReading(IReadOnlyList<ServiceReading> Services, IReadOnlyList<string> Lost)
 {
     // A reading needs a role. No rule for a role's own service applies to this one.
     private const NodeRole AnyRole = NodeRole.Frontend;
@@ -54,20 +54,20 @@ internal sealed record CompanionReading(IReadOnlyList<ServiceReading> Services, 
 
     /// <summary>Reads a node once for all checks of a run.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
-    public static async Task<CompanionReading> ReadSharedAsync(
+    public static async Task<AuxiliaryReading> ReadSharedAsync(
         DeploymentSession deployment, INode node, CancellationToken cancellation)
     {
         var histories = await SharedReads
             .ReadAsync((deployment, nameof(ServiceHistory)), stop => ReadHistoriesAsync(deployment, stop), cancellation)
             .ConfigureAwait(false);
         return await SharedReads.ReadAsync(
-            (node, nameof(CompanionReading)),
+            (node, nameof(AuxiliaryReading)),
             stop => ReadAsync(deployment.Topology, node, histories[node.Name], stop),
             cancellation).ConfigureAwait(false);
     }
 
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
-    public static async Task<CompanionReading> ReadAsync(
+    public static async Task<AuxiliaryReading> ReadAsync(
         DrTopology topology, INode node, ServiceHistory history, CancellationToken cancellation)
     {
         var host = await HostServices.ReadAsync(node, topology, cancellation).ConfigureAwait(false);

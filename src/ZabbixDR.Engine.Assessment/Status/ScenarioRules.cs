@@ -6,7 +6,7 @@ namespace ZabbixDR.Engine.Status;
 /// Says what has happened, from one look at the deployment. The rules are in order: the first one that applies counts.
 /// Each names a command that changes the state, or a decision for a person, so that the advice never circles.
 /// </summary>
-public static class JudgeScenario
+public static class ScenarioRules
 {
     private const string OnlyObserves = "The Observe profile reads no logs and changes nothing. "
         + "To see the cause and the fix, connect with the Operate profile, and run Get-DrScenario again.";
@@ -52,7 +52,7 @@ public static class JudgeScenario
     // With a primary, these would only make the next failure worse. Each part needs the ones before it.
     private static readonly (Layouts, Func<Situation, ScenarioDraft?>)[] s_faults =
     [
-        (Layouts.Cluster, LostCompanion.StopsMonitoring),
+        (Layouts.Cluster, LostAuxiliary.StopsMonitoring),
         (Layouts.Both, ZabbixUpgrade.Judge),
         (Layouts.Both, LostZabbix.StopsMonitoring),
         (Layouts.Cluster, LostSite.Judge),
@@ -73,7 +73,7 @@ public static class JudgeScenario
         (Layouts.Cluster, LostEtcdData.KeysMissing),
         (Layouts.SingleServer, LostPart.NewHosts),
         (Layouts.SingleServer, LostPart.Hosts),
-        (Layouts.Both, LostCompanion.Evaluate),
+        (Layouts.Both, LostAuxiliary.Evaluate),
         (Layouts.Both, LostZabbix.Evaluate),
         (Layouts.Both, LostService.Looping),
         (Layouts.Both, DamagedPages.Evaluate),
@@ -83,7 +83,7 @@ public static class JudgeScenario
         (Layouts.Both, BlockedBackups.StillDue),
         (Layouts.Both, OutsideTopology.Evaluate),
         (Layouts.Cluster, UnlistedMember.Follows),
-        (Layouts.Both, LostCompanion.NotKnown),
+        (Layouts.Both, LostAuxiliary.NotKnown),
         (Layouts.Both, NotProven),
         (Layouts.Both, UnservedUsers.Evaluate),
     ];

@@ -1,9 +1,9 @@
 using ZabbixDR.Engine.Runs.Prerequisites;
 
-namespace ZabbixDR.Engine.Runs.Fences;
+namespace ZabbixDR.Engine.Runs.Blocks;
 
 /// <summary>Removes the fence of a service, and starts the service on its own data.</summary>
-internal sealed record UnfenceUnit : NodeStep, ILiftsFence
+internal sealed record UnfenceUnit : NodeStep, ILiftsBlock
 {
     public required string Unit { get; init; }
 
@@ -13,7 +13,7 @@ internal sealed record UnfenceUnit : NodeStep, ILiftsFence
         Node = node.Name,
         What = $"Unblock {unit} and start it",
         Why = why,
-        Commands = [.. UnitFence.LiftCommands(unit), Start(unit).ToString()],
+        Commands = [.. ServiceBlock.LiftCommands(unit), Start(unit).ToString()],
         Idempotent = true,
         Proof = "The block does not exist, and systemd reports the unit as active or activating.",
         Undo = $"systemctl stop {unit}",
@@ -27,16 +27,16 @@ internal sealed record UnfenceUnit : NodeStep, ILiftsFence
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
-        var (fence, report) = await UnitFence.ReadWithUnitAsync(Seen, Unit, cancellation).ConfigureAwait(false);
+        var (fence, report) = await ServiceBlock.ReadWithUnitAsync(Seen, Unit, cancellation).ConfigureAwait(false);
         return fence.IsLifted
             ? new StepState(report.IsUp, $"{Unit} is {report.ActiveState}")
-            : StepState.NotDone($"{UnitFence.PathFor(Unit)} exists, or systemd still applies it");
+            : StepState.NotDone($"{ServiceBlock.PathFor(Unit)} exists, or systemd still applies it");
     }
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        await StartConfFence.LiftAsync(Changed, Unit, cancellation).ConfigureAwait(false);
-        await Changed.RunAsync(UnitFence.LiftBefore(Unit, Start(Unit)), cancellation).ConfigureAwait(false);
+        await StartConfBlock.LiftAsync(Changed, Unit, cancellation).ConfigureAwait(false);
+        await Changed.RunAsync(ServiceBlock.LiftBefore(Unit, Start(Unit)), cancellation).ConfigureAwait(false);
     }
 
     private static ChangingCommand Start(string unit) => AsRoot("systemctl", "start", "--no-block", unit);

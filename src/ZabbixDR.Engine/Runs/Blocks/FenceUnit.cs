@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Runs.Waits;
 
-namespace ZabbixDR.Engine.Runs.Fences;
+namespace ZabbixDR.Engine.Runs.Blocks;
 
 /// <summary>
 /// Stops a service and fences it: neither a reboot nor a person can start it until the fence is removed.
@@ -33,16 +33,16 @@ internal sealed record FenceUnit : NodeStep
         Why = why,
         Commands =
         [
-            .. UnitFence.SetCommands(unit),
+            .. ServiceBlock.SetCommands(unit),
             Stop(unit).ToString(),
-            .. StartConfFence.SetCommands(unit),
+            .. StartConfBlock.SetCommands(unit),
             .. node.Definition.Roles.Contains(NodeRole.Postgres) ? [ArchiveBypass.Command] : Array.Empty<string>(),
         ],
         Destructive = true,
         Idempotent = true,
         Proof = "The block exists, systemd has loaded it, and the unit has no main process.",
-        Undo = string.Concat(StartConfFence.LiftCommands(unit).Select(command => $"{command} && "))
-            + $"rm {UnitFence.PathFor(unit)} && systemctl daemon-reload; {undo}",
+        Undo = string.Concat(StartConfBlock.LiftCommands(unit).Select(command => $"{command} && "))
+            + $"rm {ServiceBlock.PathFor(unit)} && systemctl daemon-reload; {undo}",
         TimeLimit = s_limit,
         Unit = unit,
         Run = run,
@@ -55,7 +55,7 @@ internal sealed record FenceUnit : NodeStep
     {
         var fenced = steps.Where(one => one.Status != DrStepStatus.Waiting).Select(one => one.Step).OfType<FenceUnit>();
         var freed = steps.Where(one => one.Status is DrStepStatus.Done or DrStepStatus.AlreadyDone)
-            .Select(one => one.Step).OfType<ILiftsFence>();
+            .Select(one => one.Step).OfType<ILiftsBlock>();
         return [.. fenced.Select(step => step.Unit).Except(freed.Select(step => step.Unit))];
     }
 
@@ -65,21 +65,21 @@ internal sealed record FenceUnit : NodeStep
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
-        var (fence, report) = await UnitFence.ReadWithUnitAsync(Seen, Unit, cancellation).ConfigureAwait(false);
-        if (fence.Holds && await StartConfFence.IsMissingAsync(Seen, Unit, cancellation).ConfigureAwait(false))
+        var (fence, report) = await ServiceBlock.ReadWithUnitAsync(Seen, Unit, cancellation).ConfigureAwait(false);
+        if (fence.Holds && await StartConfBlock.IsMissingAsync(Seen, Unit, cancellation).ConfigureAwait(false))
         {
             return StepState.NotDone("start.conf still lets pg_ctlcluster start the server");
         }
 
         return fence.Holds
             ? new StepState(report.IsDown, $"{Unit} is blocked and {report.ActiveState}")
-            : StepState.NotDone($"{UnitFence.PathFor(Unit)} does not exist, or systemd has not loaded it");
+            : StepState.NotDone($"{ServiceBlock.PathFor(Unit)} does not exist, or systemd has not loaded it");
     }
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         await using var bypass = Begin(new([Node!]) { ReloadsSystemd = true }, messages);
-        await UnitFence.SetAsync(Changed, Unit, Run, Reason, cancellation).ConfigureAwait(false);
+        await ServiceBlock.SetAsync(Changed, Unit, Run, Reason, cancellation).ConfigureAwait(false);
         var stop = Stop(Unit) with { Title = What, TimeLimit = TimeLimit > s_limit ? TimeLimit : s_limit };
         try
         {
@@ -92,7 +92,7 @@ internal sealed record FenceUnit : NodeStep
             await Changed.RunAsync(stop, cancellation).ConfigureAwait(false);
         }
 
-        await StartConfFence.SetAsync(Changed, Unit, Run, cancellation).ConfigureAwait(false);
+        await StartConfBlock.SetAsync(Changed, Unit, Run, cancellation).ConfigureAwait(false);
     }
 
     /// <summary>The step, for a service whose data survives a kill.</summary>

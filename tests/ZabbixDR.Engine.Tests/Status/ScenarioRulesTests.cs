@@ -7,7 +7,7 @@ using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
 
 namespace ZabbixDR.Engine.Tests.Status;
 
-public sealed class JudgeScenarioTests
+public sealed class ScenarioRulesTests
 {
     private const string WalRemoved =
         "FATAL:  could not receive data from WAL stream: ERROR:  requested WAL segment 3 has already been removed";
@@ -21,8 +21,8 @@ public sealed class JudgeScenarioTests
         var sample = new SampleDeployment();
         var apart = sample.Where(A, one => one with { HaNodes = new([.. one.HaNodes.Value!.Select(Swap)]) });
 
-        Assert.DoesNotContain("Invoke-DrSwitchback", JudgeScenario.Of(sample).Note, StringComparison.Ordinal);
-        Assert.Contains("Invoke-DrSwitchback A", JudgeScenario.Of(apart).Note, StringComparison.Ordinal);
+        Assert.DoesNotContain("Invoke-DrSwitchback", ScenarioRules.Of(sample).Note, StringComparison.Ordinal);
+        Assert.Contains("Invoke-DrSwitchback A", ScenarioRules.Of(apart).Note, StringComparison.Ordinal);
 
         static ZabbixHaNode Swap(ZabbixHaNode server) => server with
         {
@@ -33,7 +33,7 @@ public sealed class JudgeScenarioTests
     [Fact]
     public void Healthy_is_an_answer_too()
     {
-        var scenario = JudgeScenario.Of(s_healthy);
+        var scenario = ScenarioRules.Of(s_healthy);
 
         Assert.Equal(("Everything runs", true), (scenario.Title, scenario.IsHealthy));
         Assert.Null(scenario.Number);
@@ -60,14 +60,14 @@ public sealed class JudgeScenarioTests
             Servers = [all.Servers[0], server, server with { Node = third, Patroni = view }],
         });
 
-        Assert.Equal("Patroni promotes pg-siteB or pg-third by 02:45:30 UTC", JudgeScenario.Of(state).Alone);
+        Assert.Equal("Patroni promotes pg-siteB or pg-third by 02:45:30 UTC", ScenarioRules.Of(state).Alone);
     }
 
     [Fact]
     public void A_lost_site_is_waited_for_until_the_failover_is_overdue()
     {
         var lost = s_healthy.WithoutSite("A");
-        var (soon, late) = (JudgeScenario.Of(lost with { Since = s_soon }), JudgeScenario.Of(lost));
+        var (soon, late) = (ScenarioRules.Of(lost with { Since = s_soon }), ScenarioRules.Of(lost));
 
         Assert.Equal("4: Get-DrStatus -Watch", Short(soon));
         Assert.Equal("Patroni promotes pg-siteB by 02:45:30 UTC", soon.Alone);
@@ -78,7 +78,7 @@ public sealed class JudgeScenarioTests
     [Fact]
     public void After_the_failover_the_lost_site_remains_to_be_restored()
     {
-        var scenario = JudgeScenario.Of(s_healthy.WithoutSite("A") with { Leader = B });
+        var scenario = ScenarioRules.Of(s_healthy.WithoutSite("A") with { Leader = B });
 
         Assert.Equal("4: Restore-DrSite A", Short(scenario));
         Assert.Equal("Site A is lost; pg-siteB is the primary", scenario.Title);
@@ -87,7 +87,7 @@ public sealed class JudgeScenarioTests
     [Fact]
     public void A_site_whose_etcd_was_left_behind_must_not_start_as_it_is()
     {
-        var scenario = JudgeScenario.Of(s_healthy.WithoutSite("B") with { RepairedOn = "etcd-1" });
+        var scenario = ScenarioRules.Of(s_healthy.WithoutSite("B") with { RepairedOn = "etcd-1" });
 
         Assert.Equal("4: Repair-EtcdQuorum", Short(scenario));
         Assert.Contains("Do not start its hosts as they are", scenario.Alone, StringComparison.Ordinal);
@@ -124,7 +124,7 @@ public sealed class JudgeScenarioTests
         Assert.Equal("ssh pg-siteA.example sudo systemctl stop patroni", Next(split with { Leader = B }));
         Assert.Equal(
             "2 servers accept writes: pg-siteA, pg-siteB",
-            JudgeScenario.Of(split.Where(B, one => one with { Facts = new(null, SampleAnswers.Silence) })).Title);
+            ScenarioRules.Of(split.Where(B, one => one with { Facts = new(null, SampleAnswers.Silence) })).Title);
     }
 
     [Theory]
@@ -132,7 +132,7 @@ public sealed class JudgeScenarioTests
     [InlineData("B", "Invoke-DrFailover -To A -Fenced B")]
     public void With_the_quorum_lost_nothing_happens_by_itself(string lost, string next)
     {
-        var scenario = JudgeScenario.Of((s_healthy with { Third = lost }).WithoutSite(lost));
+        var scenario = ScenarioRules.Of((s_healthy with { Third = lost }).WithoutSite(lost));
 
         Assert.Equal($"5: {next}", Short(scenario));
         Assert.StartsWith("no automatic failover", scenario.Alone, StringComparison.Ordinal);
@@ -147,7 +147,7 @@ public sealed class JudgeScenarioTests
 
         var state = lost.Logging(A, "FATAL:  requested timeline 3 is not a child of this server's history");
 
-        Assert.Equal("4: Restore-PgPointInTime -Latest -Node pg-siteA -Fenced B", Short(JudgeScenario.Of(state)));
+        Assert.Equal("4: Restore-PgPointInTime -Latest -Node pg-siteA -Fenced B", Short(ScenarioRules.Of(state)));
         Assert.Equal("Get-DrStatus -Watch", Next(lost with { Uptime = s_soon }));
     }
 
@@ -159,9 +159,9 @@ public sealed class JudgeScenarioTests
     public void A_site_that_never_had_the_last_commits_loses_them()
     {
         var lost = s_healthy.WithoutSite("A");
-        var behind = JudgeScenario.Of(lost with { IsStandbySynchronous = false });
+        var behind = ScenarioRules.Of(lost with { IsStandbySynchronous = false });
 
-        Assert.Equal("nothing: pg-siteB was synchronous", JudgeScenario.Of(lost).Loses);
+        Assert.Equal("nothing: pg-siteB was synchronous", ScenarioRules.Of(lost).Loses);
         Assert.StartsWith("the last commits", behind.Loses, StringComparison.Ordinal);
         Assert.Equal("Invoke-DrFailover -To B -Force", behind.Next);
         Assert.NotNull(behind.Decision);
@@ -180,7 +180,7 @@ public sealed class JudgeScenarioTests
     [Fact]
     public void Without_any_member_of_etcd_no_command_is_advised_that_needs_their_hosts()
     {
-        var scenario = JudgeScenario.Of(s_healthy.Without("etcd-1", "etcd-2", "etcd-3"));
+        var scenario = ScenarioRules.Of(s_healthy.Without("etcd-1", "etcd-2", "etcd-3"));
 
         Assert.Equal("Get-DrNode", scenario.Next);
         Assert.Contains("replace the rest", scenario.Decision, StringComparison.Ordinal);
@@ -191,7 +191,7 @@ public sealed class JudgeScenarioTests
     {
         var held = new DrLock { Node = "etcd-2", Run = "one", Owner = "eve@ops", FencingNumber = 7 };
 
-        var scenario = JudgeScenario.Of(s_healthy.WhereNode("etcd-2", node => node with { Lock = new(held) }));
+        var scenario = ScenarioRules.Of(s_healthy.WhereNode("etcd-2", node => node with { Lock = new(held) }));
 
         Assert.Equal("Stop-DrRun one", scenario.Next);
         Assert.Contains("eve@ops", scenario.Decision, StringComparison.Ordinal);
@@ -203,7 +203,7 @@ public sealed class JudgeScenarioTests
         Assert.Equal("Repair-EtcdQuorum -Fenced etcd-1,etcd-2", Next(s_healthy.Without("etcd-1", "etcd-2")));
         Assert.Equal(
             "ssh etcd-1.example sudo systemctl start etcd", Next(s_healthy with { Stopped = ["etcd-1", "etcd-2"] }));
-        Assert.NotNull(JudgeScenario.Of(s_healthy.Without("etcd-1", "etcd-2", "etcd-3")).Decision);
+        Assert.NotNull(ScenarioRules.Of(s_healthy.Without("etcd-1", "etcd-2", "etcd-3")).Decision);
     }
 
     [Fact]
@@ -216,7 +216,7 @@ public sealed class JudgeScenarioTests
         Assert.Equal("Restore-EtcdSnapshot -Fresh", Next(forgotten));
         Assert.Equal(
             "6: Restore-PgPointInTime -Latest -Node pg-siteB -Fenced pg-siteA",
-            Short(JudgeScenario.Of(
+            Short(ScenarioRules.Of(
                 (lost with { StandbyState = "start failed" })
                 .Logging(B, "FATAL:  incorrect checksum in control file"))));
     }
@@ -234,7 +234,7 @@ public sealed class JudgeScenarioTests
     [Fact]
     public void A_repair_of_etcd_without_the_primary_can_lose_commits()
     {
-        var scenario = JudgeScenario.Of(s_healthy.Without(A, "etcd-1", "etcd-2"));
+        var scenario = ScenarioRules.Of(s_healthy.Without(A, "etcd-1", "etcd-2"));
 
         Assert.StartsWith("not known", scenario.Loses, StringComparison.Ordinal);
         Assert.Contains(A, scenario.Decision, StringComparison.Ordinal);
@@ -258,13 +258,13 @@ public sealed class JudgeScenarioTests
             Nodes = [.. all.Nodes.Select(node => node with { Services = [.. node.Services, empty] })],
         });
 
-        Assert.Equal("etcd has no quorum", JudgeScenario.Of(state).Title);
+        Assert.Equal("etcd has no quorum", ScenarioRules.Of(state).Title);
     }
 
     [Fact]
     public void A_primary_that_cannot_be_asked_is_not_lost()
     {
-        var scenario = JudgeScenario.Of(s_healthy.Without(A).WhereNode(A, node => node with { IsOn = true }));
+        var scenario = ScenarioRules.Of(s_healthy.Without(A).WhereNode(A, node => node with { IsOn = true }));
 
         Assert.Equal("The state of PostgreSQL on pg-siteA is not known", scenario.Title);
         Assert.Equal(("Test-DrNode pg-siteA", "not known"), (scenario.Next, scenario.Loses));
@@ -281,7 +281,7 @@ public sealed class JudgeScenarioTests
     [Fact]
     public void A_part_that_is_down_is_named_while_the_service_runs()
     {
-        Assert.Equal("1: Test-DrNode zbx-siteB", Short(JudgeScenario.Of(s_healthy.Without("zbx-siteB"))));
+        Assert.Equal("1: Test-DrNode zbx-siteB", Short(ScenarioRules.Of(s_healthy.Without("zbx-siteB"))));
         Assert.Equal(
             "Test-DrNode etcd-3", Next(s_healthy.WhereNode("etcd-3", one => one with { State = NodeState.Refused })));
         Assert.Equal("Resume-PatroniCluster", Next(s_healthy with { Config = """ "pause": true """ }));
@@ -297,14 +297,14 @@ public sealed class JudgeScenarioTests
         });
         var upgraded = new StanzaContent([], []) { Databases = [new(1, 1, "6", null)] };
 
-        Assert.Equal("pg-siteA fails to archive its WAL", JudgeScenario.Of(failing).Title);
+        Assert.Equal("pg-siteA fails to archive its WAL", ScenarioRules.Of(failing).Title);
         Assert.Equal("Debug-DrDeployment", Next(WithBackups(new(null, SampleAnswers.Silence))));
         Assert.Equal("Invoke-PgBackRestBackup -Type Full", Next(WithBackups(new(new([], [])))));
         Assert.Equal("Initialize-PgBackRestStanza -Upgrade", Next(WithBackups(new(upgraded))));
         var own = failing.Primary!.Facts.Value!.Status.SystemIdentifier;
         var rolledBack = upgraded with { Databases = [new(1, 1, own, null), new(1, 2, "8", null)] };
         Assert.Equal("Initialize-PgBackRestStanza -Upgrade", Next(WithBackups(new(rolledBack))));
-        Assert.Contains("-Force", JudgeScenario.Of(WithBackups(new(upgraded))).Decision, StringComparison.Ordinal);
+        Assert.Contains("-Force", ScenarioRules.Of(WithBackups(new(upgraded))).Decision, StringComparison.Ordinal);
 
         static DeploymentState WithBackups(Fact<StanzaContent> read) =>
             s_healthy.Where(all => all with { Backups = read });
@@ -318,7 +318,7 @@ public sealed class JudgeScenarioTests
             Etcd = [s_healthy.Without("etcd-2", "etcd-3").Readings.Etcd[0], .. all.Etcd.Skip(1)],
         });
 
-        Assert.Equal("Site A is cut off from the others; pg-siteB is the primary", JudgeScenario.Of(cut).Title);
+        Assert.Equal("Site A is cut off from the others; pg-siteB is the primary", ScenarioRules.Of(cut).Title);
     }
 
     [Theory]
@@ -331,13 +331,13 @@ public sealed class JudgeScenarioTests
             Etcd = [s_healthy.Without("etcd-2", "etcd-3").Readings.Etcd[0], .. all.Etcd.Skip(1)],
         });
 
-        Assert.StartsWith(alone, JudgeScenario.Of(cut).Alone, StringComparison.Ordinal);
+        Assert.StartsWith(alone, ScenarioRules.Of(cut).Alone, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Where_nothing_answers_this_machine_is_suspected_first() => Assert.Contains(
         "may have lost its network",
-        JudgeScenario.Of(s_healthy.WithoutSite("A").WithoutSite("B")).Note,
+        ScenarioRules.Of(s_healthy.WithoutSite("A").WithoutSite("B")).Note,
         StringComparison.Ordinal);
 
     [Fact]
@@ -349,7 +349,7 @@ public sealed class JudgeScenarioTests
             Servers = [lost.Servers[0], s_healthy.Readings.Servers[1]],
         });
 
-        Assert.Equal("pg-siteA does not answer, but has just written", JudgeScenario.Of(unseen).Title);
+        Assert.Equal("pg-siteA does not answer, but has just written", ScenarioRules.Of(unseen).Title);
     }
 
     [Fact]
@@ -366,7 +366,7 @@ public sealed class JudgeScenarioTests
     {
         var state = s_healthy with { Bare = [A, "etcd-2", "etcd-3"] };
 
-        Assert.StartsWith("not known", JudgeScenario.Of(state).Loses, StringComparison.Ordinal);
+        Assert.StartsWith("not known", ScenarioRules.Of(state).Loses, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -383,7 +383,7 @@ public sealed class JudgeScenarioTests
             HaNodes = new([.. one.HaNodes.Value!.Select(node => node with { Age = TimeSpan.FromSeconds(silence) })]),
         });
 
-        Assert.Equal(title, JudgeScenario.Of(state).Title);
+        Assert.Equal(title, ScenarioRules.Of(state).Title);
     }
 
     [Theory]
@@ -396,7 +396,7 @@ public sealed class JudgeScenarioTests
 
         var state = strict.WhereFacts(A, facts => facts with { SynchronousStandbyNames = names });
 
-        Assert.Contains("cannot commit transactions", JudgeScenario.Of(state).Title, StringComparison.Ordinal);
+        Assert.Contains("cannot commit transactions", ScenarioRules.Of(state).Title, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -404,11 +404,11 @@ public sealed class JudgeScenarioTests
     {
         var strict = s_healthy.Without(B) with { Config = """ "synchronous_mode_strict": true """ };
 
-        Assert.Contains("cannot commit transactions", JudgeScenario.Of(strict).Title, StringComparison.Ordinal);
-        Assert.Equal("pg-siteB does not answer", JudgeScenario.Of(strict.WhereFacts(A, Unwaited)).Title);
+        Assert.Contains("cannot commit transactions", ScenarioRules.Of(strict).Title, StringComparison.Ordinal);
+        Assert.Equal("pg-siteB does not answer", ScenarioRules.Of(strict.WhereFacts(A, Unwaited)).Title);
         Assert.Contains(
             "synchronous_commit is local",
-            JudgeScenario.Of(s_healthy.WithoutSite("A").WhereFacts(B, Unwaited)).Loses,
+            ScenarioRules.Of(s_healthy.WithoutSite("A").WhereFacts(B, Unwaited)).Loses,
             StringComparison.Ordinal);
 
         static ServerFacts Unwaited(ServerFacts facts) => facts with { Commits = new(new("local", [], ["zabbix"])) };
@@ -440,7 +440,7 @@ public sealed class JudgeScenarioTests
             Next(stuck.Where(all => all with { Archives = new(null, SampleAnswers.Silence) })));
     }
 
-    private static string? Next(DeploymentState state) => JudgeScenario.Of(state).Next;
+    private static string? Next(DeploymentState state) => ScenarioRules.Of(state).Next;
 
     private static string Short(DrScenario scenario) => $"{scenario.Number}: {scenario.Next}";
 }

@@ -7,7 +7,7 @@ namespace ZabbixDR.Engine.Backups;
 /// Protects the intact sets. While the database is damaged, retention replaces sound sets with damaged ones,
 /// until no sound one is left for a recovery. The scheduled jobs have the same rules in backup-jobs.sh.
 /// </summary>
-internal static class KeepSoundSets
+internal static class KeepValidSets
 {
     /// <summary>
     /// Gives the reason why expiries must not run; null if they may. A kept set that the retention has passed counts as

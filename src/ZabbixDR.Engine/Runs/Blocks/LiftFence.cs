@@ -1,10 +1,10 @@
 using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Zabbix;
 
-namespace ZabbixDR.Engine.Runs.Fences;
+namespace ZabbixDR.Engine.Runs.Blocks;
 
 /// <summary>Removes the fence of a service, and leaves its start to the user.</summary>
-internal sealed record LiftFence : NodeStep, ILiftsFence
+internal sealed record LiftFence : NodeStep, ILiftsBlock
 {
     public required string Unit { get; init; }
 
@@ -25,7 +25,7 @@ internal sealed record LiftFence : NodeStep, ILiftsFence
     /// <summary>The step for a Zabbix server that only the user may start.</summary>
     public static LiftFence UntilStart(INode node, string unit, bool enablesAlways = false) => Plan(node, unit) with
     {
-        Commands = [.. UnitFence.DisableCommands(unit), .. UnitFence.LiftCommands(unit)],
+        Commands = [.. ServiceBlock.DisableCommands(unit), .. ServiceBlock.LiftCommands(unit)],
         DisablesUntilStart = true,
         EnablesAlways = enablesAlways,
     };
@@ -36,7 +36,7 @@ internal sealed record LiftFence : NodeStep, ILiftsFence
         Node = node.Name,
         What = $"Unblock {unit}, and leave it stopped",
         Why = "You start it when its packages fit the recovered data (-LeaveZabbixStopped).",
-        Commands = [.. UnitFence.LiftCommands(unit)],
+        Commands = [.. ServiceBlock.LiftCommands(unit)],
         Idempotent = true,
         Proof = "The block does not exist.",
         Undo = "Nothing to undo: nothing starts.",
@@ -50,18 +50,18 @@ internal sealed record LiftFence : NodeStep, ILiftsFence
         : [];
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
-        (await UnitFence.LookAsync(Seen, Unit, cancellation).ConfigureAwait(false)).IsLifted
+        (await ServiceBlock.LookAsync(Seen, Unit, cancellation).ConfigureAwait(false)).IsLifted
             ? StepState.Done($"{Unit} can be started")
-            : StepState.NotDone($"{UnitFence.PathFor(Unit)} exists, or systemd still applies it");
+            : StepState.NotDone($"{ServiceBlock.PathFor(Unit)} exists, or systemd still applies it");
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         if (DisablesUntilStart && !await FitsAsync(cancellation).ConfigureAwait(false))
         {
-            await UnitFence.DisableUntilStartAsync(Changed, Unit, EnablesAlways, cancellation).ConfigureAwait(false);
+            await ServiceBlock.DisableUntilStartAsync(Changed, Unit, EnablesAlways, cancellation).ConfigureAwait(false);
         }
 
-        await UnitFence.LiftAsync(Changed, Unit, cancellation).ConfigureAwait(false);
+        await ServiceBlock.LiftAsync(Changed, Unit, cancellation).ConfigureAwait(false);
     }
 
     private async Task<bool> FitsAsync(CancellationToken cancellation)

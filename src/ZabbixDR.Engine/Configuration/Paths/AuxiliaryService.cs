@@ -8,7 +8,7 @@ namespace ZabbixDR.Engine.Configuration.Paths;
 /// </summary>
 /// <param name="Unit">Its unit. It may have wildcards.</param>
 /// <param name="Settings">The path of its settings; null if its unit names them, or every archive has them.</param>
-internal sealed record CompanionService(string Unit, string? Settings = null)
+internal sealed record AuxiliaryService(string Unit, string? Settings = null)
 {
     private static readonly string[] s_firewalls = ["nftables.service", "firewalld.service"];
 
@@ -25,9 +25,9 @@ internal sealed record CompanionService(string Unit, string? Settings = null)
     public string Link => $"/etc/systemd/system/*.wants/{Unit}";
 
     /// <summary>All of them, in the order in which they start.</summary>
-    public static IReadOnlyList<CompanionService> Of(DrTopology topology) =>
+    public static IReadOnlyList<AuxiliaryService> Of(DrTopology topology) =>
     [
-        .. s_firewalls.Select(unit => new CompanionService(unit)),
+        .. s_firewalls.Select(unit => new AuxiliaryService(unit)),
         new("chrony.service"),
         new("chronyd.service"),
         new("cron.service"),
@@ -60,7 +60,7 @@ internal sealed record CompanionService(string Unit, string? Settings = null)
     /// <summary>Whether a unit is this service.</summary>
     public bool Is(string unit) => FileSystemName.MatchesSimpleExpression(Unit, unit, ignoreCase: false);
 
-    private static CompanionService WebServer(string name, params string[] files) =>
+    private static AuxiliaryService WebServer(string name, params string[] files) =>
         new($"{name}.service", $"/etc/{name}")
         {
             Files = [.. files.Select(file => $"/etc/{name}/{file}"), .. s_frontend],

@@ -4,7 +4,7 @@ namespace ZabbixDR.Engine.Backups;
 /// Checks what <c>pgbackrest check</c> checks, but only by reading: it switches no WAL segment and needs no right to
 /// change anything. WAL arrives if every repository has the last segment that the primary reports as archived.
 /// </summary>
-public static class JudgeStanza
+public static class StanzaCheck
 {
     /// <summary>Checks the stanza.</summary>
     /// <param name="timeLimit">The longest time for one query to pgBackRest.</param>

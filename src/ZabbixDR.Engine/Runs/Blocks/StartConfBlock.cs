@@ -1,11 +1,11 @@
-namespace ZabbixDR.Engine.Runs.Fences;
+namespace ZabbixDR.Engine.Runs.Blocks;
 
 /// <summary>
 /// The second half of the fence of a Debian instance. When postgres runs pg_ctlcluster, that starts the server without
-/// systemd, and so past <see cref="UnitFence"/>. It obeys the first mode in start.conf. So the fence puts a line
+/// systemd, and so past <see cref="ServiceBlock"/>. It obeys the first mode in start.conf. So the fence puts a line
 /// "disabled" before the administrator's own. Other units have no such file, and nothing is done for them.
 /// </summary>
-internal static class StartConfFence
+internal static class StartConfBlock
 {
     private const string Mark = " of ZabbixDR";
 

@@ -4,7 +4,7 @@ using ZabbixDR.Engine.Tests.Recovery.Copy.Drill;
 
 namespace ZabbixDR.Engine.Tests.Backups;
 
-public sealed class KeepSoundSetsTests
+public sealed class KeepValidSetsTests
 {
     private static readonly DateTimeOffset s_start = new(2026, 3, 14, 0, 0, 0, TimeSpan.Zero);
 
@@ -30,7 +30,7 @@ public sealed class KeepSoundSetsTests
 
         Assert.Equal(
             why,
-            KeepSoundSets.Why(
+            KeepValidSets.Why(
                 all, [.. all.Where((_, index) => char.IsLower(sets[index])).Select(set => (1, set.Label))], isNamed));
     }
 
@@ -41,8 +41,8 @@ public sealed class KeepSoundSetsTests
         var valid = DrillSamples.Set("valid", s_start.AddDays(300));
         var damaged = DrillSamples.Set("damaged", s_start.AddDays(307)) with { HasPageErrors = true };
 
-        Assert.NotNull(KeepSoundSets.Why([kept, valid, damaged], [Removal("valid")]));
-        Assert.Null(KeepSoundSets.Why([kept, valid, damaged], [Removal("kept")]));
+        Assert.NotNull(KeepValidSets.Why([kept, valid, damaged], [Removal("valid")]));
+        Assert.Null(KeepValidSets.Why([kept, valid, damaged], [Removal("kept")]));
 
         static Expiry Removal(string label) => new(new(label, 1, TimeSpan.Zero), new([(1, label)], []), null);
     }
@@ -54,7 +54,7 @@ public sealed class KeepSoundSetsTests
         var upgraded = DrillSamples.Set("new", s_start.AddDays(1)) with { DatabaseId = 2 };
         var elsewhere = old with { Repository = 2 };
 
-        Assert.Null(KeepSoundSets.Why([old, upgraded], [(1, "old")], isNamed: false));
-        Assert.NotNull(KeepSoundSets.Why([old, elsewhere], [(1, "old")], isNamed: true));
+        Assert.Null(KeepValidSets.Why([old, upgraded], [(1, "old")], isNamed: false));
+        Assert.NotNull(KeepValidSets.Why([old, elsewhere], [(1, "old")], isNamed: true));
     }
 }

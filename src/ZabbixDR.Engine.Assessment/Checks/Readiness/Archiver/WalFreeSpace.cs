@@ -5,7 +5,7 @@ using ZabbixDR.Engine.PgBackRest.Wal;
 namespace ZabbixDR.Engine.Checks.Readiness.Archiver;
 
 /// <summary>How long pg_wal has space while archiving fails, at the rate at which segments are closed.</summary>
-internal sealed class WalRoom : Check<WalSpace?>
+internal sealed class WalFreeSpace : Check<WalSpace?>
 {
     // A night, until somebody looks.
     private static readonly TimeSpan s_least = TimeSpan.FromHours(12);

@@ -1,7 +1,7 @@
 namespace ZabbixDR.Engine.Observation.Drift;
 
 /// <summary>The advice for a return to a backup set of another major version of PostgreSQL.</summary>
-internal static class WayBack
+internal static class DowngradeAdvice
 {
     /// <summary>The advice. Without the unit of a single server, it is that for a cluster.</summary>
     public static string To(PgBackRestBackup set, string? unit, int? version)

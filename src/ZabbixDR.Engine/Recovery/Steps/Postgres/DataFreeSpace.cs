@@ -5,7 +5,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 /// <param name="Size">The size of that file system, in bytes.</param>
 /// <param name="Used">The size of the data directory, in bytes.</param>
 /// <param name="Obstacles">The reasons why the data directory cannot be renamed and replaced.</param>
-internal sealed record DataRoom(long Free, long Size, long Used, IReadOnlyList<string> Obstacles)
+internal sealed record DataFreeSpace(long Free, long Size, long Used, IReadOnlyList<string> Obstacles)
 {
     /// <summary>The obstacle for a plan that does not move the WAL of the old data.</summary>
     public const string LinkedWal = "its pg_wal is a symbolic link";
@@ -28,13 +28,13 @@ internal sealed record DataRoom(long Free, long Size, long Used, IReadOnlyList<s
         """;
 
     /// <summary>Reads the room in a directory; if it does not exist, in the nearest one above it.</summary>
-    public static async Task<DataRoom> ReadAsync(
+    public static async Task<DataFreeSpace> ReadAsync(
         ServerToRecover server, string directory, CancellationToken cancellation)
     {
         var look = new ObservingCommand("sh", "-c", Script, "sh", server.DataDirectory, directory) { User = "root" };
         var said = (await server.Node.RunAsync(look, cancellation).ConfigureAwait(false)).Lines;
         var space = said[0].Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        return new DataRoom(Bytes(space[0]), Bytes(space[1]), Bytes(said[1]), [.. said.Skip(2)]);
+        return new DataFreeSpace(Bytes(space[0]), Bytes(space[1]), Bytes(said[1]), [.. said.Skip(2)]);
     }
 
     /// <summary>Throws if the room is too small, or the data there cannot make way.</summary>

@@ -3,7 +3,7 @@ using ZabbixDR.Engine.Configuration.Services;
 namespace ZabbixDR.Engine.Status;
 
 /// <summary>A service beside the roles does not work: a load balancer, a web server or a proxy.</summary>
-internal static class LostCompanion
+internal static class LostAuxiliary
 {
     private static readonly CmdletCall s_listArchives = new("Get-DrConfigurationBackup");
 
@@ -20,8 +20,8 @@ internal static class LostCompanion
             return null;
         }
 
-        return Down(now, CompanionReading.IsLoadBalancer)
-            ?? (state.Nodes.Any(node => node.LostCompanions.Any(CompanionReading.IsLoadBalancer))
+        return Down(now, AuxiliaryReading.IsLoadBalancer)
+            ?? (state.Nodes.Any(node => node.LostCompanions.Any(AuxiliaryReading.IsLoadBalancer))
                 ? LostPart.NewHosts(now)
                 : null);
     }

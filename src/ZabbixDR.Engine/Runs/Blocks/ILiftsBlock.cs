@@ -1,7 +1,7 @@
-namespace ZabbixDR.Engine.Runs.Fences;
+namespace ZabbixDR.Engine.Runs.Blocks;
 
 /// <summary>A step that removes the fence of a service on its node.</summary>
-internal interface ILiftsFence
+internal interface ILiftsBlock
 {
     string Unit { get; }
 }
