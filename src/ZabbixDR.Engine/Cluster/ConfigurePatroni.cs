@@ -34,9 +34,6 @@ public sealed class ConfigurePatroni
             $"Patroni then ignores {setting}: a recovery setting in postgresql.parameters replaces the whole of "
             + "recovery_conf. Keep all of them in one of the two sections.");
 
-    /// <summary>The same changes as objects.</summary>
-    internal IReadOnlyList<PgSettingChange> Settings => _patch.Changes;
-
     /// <summary>The configuration before the change.</summary>
     public PatroniConfiguration Found => _found.Configuration;
 

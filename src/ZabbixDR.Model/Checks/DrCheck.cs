@@ -2,7 +2,7 @@ namespace ZabbixDR;
 
 /// <summary>The result of a check. All Test- and Debug- cmdlets for the deployment return it.</summary>
 [TypeData(nameof(Id), nameof(Node), nameof(Status), nameof(Finding), nameof(Remediation), SerializationDepth = 2)]
-public partial record DrCheck
+public record DrCheck
 {
     /// <summary>
     /// The stable id of the check, such as <c>backup.age</c>. Debug-DrDeployment adds the fault, as in

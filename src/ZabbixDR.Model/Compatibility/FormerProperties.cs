@@ -6,46 +6,6 @@ namespace ZabbixDR;
 
 // The properties that scripts of earlier releases read: see docs/guide/upgrading.md.
 
-public partial record DrCheck
-{
-    private protected T? IdPart<T>(int index)
-        where T : struct, Enum =>
-        Enum.TryParse<T>(Id.Split('.').ElementAtOrDefault(index), ignoreCase: true, out var value) ? value : null;
-}
-
-public sealed partial record PgBackRestRepositoryCheck
-{
-    /// <summary>The part that was checked: the end of the id.</summary>
-    public PgBackRestAspect? Aspect => IdPart<PgBackRestAspect>(1);
-
-    /// <summary>The same as Node.</summary>
-    public string? Source => Node;
-}
-
-public sealed partial record PgRecoveryTarget
-{
-    /// <summary>The same as Target.</summary>
-    public RecoveryTarget Goal => Target;
-}
-
-public sealed partial record PgWalTransaction
-{
-    /// <summary>The same as TargetTimeline.</summary>
-    public int Timeline => TargetTimeline;
-}
-
-public sealed partial record PgWalArchiving
-{
-    /// <summary>The same as Changes, as objects.</summary>
-    public IReadOnlyList<PgSettingChange> Configuration { get => field.Listed(); init; } = [];
-
-    /// <summary>The result on each node.</summary>
-    public IReadOnlyList<PgWalArchivingNode> Nodes { get => field.Listed(); init; } = [];
-
-    /// <summary>True if a setting was changed or a server was restarted.</summary>
-    public bool IsChanged => Changes.Count > 0 || Restarted.Count > 0;
-}
-
 public sealed partial record DrLock
 {
     /// <summary>Always false: a run takes no lease in etcd.</summary>

@@ -7,7 +7,7 @@ namespace ZabbixDR;
 /// file).
 /// </summary>
 [TypeData(nameof(Status), nameof(Repository), nameof(File), nameof(Finding), nameof(Remediation))]
-public sealed partial record PgBackRestRepositoryCheck : DrCheck
+public sealed record PgBackRestRepositoryCheck : DrCheck
 {
     /// <summary>The stanza.</summary>
     public required string Stanza { get; init; }

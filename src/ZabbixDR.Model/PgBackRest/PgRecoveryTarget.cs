@@ -2,7 +2,7 @@ namespace ZabbixDR;
 
 /// <summary>Whether the database can be restored to a target.</summary>
 [TypeData(SerializationDepth = 3)]
-public sealed partial record PgRecoveryTarget
+public sealed record PgRecoveryTarget
 {
     /// <summary>The requested target.</summary>
     public required RecoveryTarget Target { get; init; }

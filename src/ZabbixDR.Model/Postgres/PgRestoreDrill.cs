@@ -40,7 +40,7 @@ public sealed record PgRestoreDrill
     public PgLsn? ReachedLsn { get; init; }
 
     /// <summary>The checks in order, each with its result.</summary>
-    public required IReadOnlyList<PgDrillCheck> Checks { get => field.Listed(); init; }
+    public required IReadOnlyList<DrCheck> Checks { get => field.Listed(); init; }
 
     /// <summary>
     /// True if no check failed and the target was reached: this backup set can be recovered, and Zabbix starts on it

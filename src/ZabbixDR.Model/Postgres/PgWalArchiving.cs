@@ -2,7 +2,7 @@ namespace ZabbixDR;
 
 /// <summary>The result of Enable-PgWalArchiving, with the evidence that archiving works.</summary>
 [TypeData(SerializationDepth = 3)]
-public sealed partial record PgWalArchiving
+public sealed record PgWalArchiving
 {
     /// <summary>The name of the Patroni cluster, or of a single server's node.</summary>
     public required string Scope { get; init; }

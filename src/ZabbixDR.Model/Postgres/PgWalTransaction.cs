@@ -2,7 +2,7 @@ namespace ZabbixDR;
 
 /// <summary>A committed transaction in the archived WAL, and its changes.</summary>
 [TypeData(nameof(Time), nameof(Xid), nameof(Summary), SerializationDepth = 3)]
-public sealed partial record PgWalTransaction
+public sealed record PgWalTransaction
 {
     private const int MostParts = 4;
 

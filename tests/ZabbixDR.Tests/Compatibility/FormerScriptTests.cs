@@ -6,11 +6,6 @@ namespace ZabbixDR.Tests.Compatibility;
 public sealed class FormerScriptTests
 {
     [Theory]
-    [InlineData("@(Test-DrNode)[0] | ForEach-Object { $_ -is [ZabbixDR.ReadinessCheck]; $_.Category }", "True Node")]
-    [InlineData("$it = @(Test-DrNode)[0]; $it.Status -eq [ZabbixDR.ReadinessStatus]::Pass; !$it.Reason", "True True")]
-    [InlineData("@(Test-DrTopology)[0].Key", "nodes.here-1")]
-    [InlineData("Debug-DrDeployment S3 -TimeLimit 1m | ForEach-Object { $_.Subject, $_.Status }", "S3 Skipped")]
-    [InlineData("[ZabbixDR.PgRecoveryGoal]::ToName('a').Kind -is [ZabbixDR.PgRecoveryGoalKind]", "True")]
     [InlineData("(Get-DrLock).IsLease; Remove-DrLock here-1 -Lease -Reason old -Confirm:$false", "False")]
     public void Old_properties_and_types_have_their_values(string script, string expected) =>
         Assert.Equal(expected, string.Join(' ', Run(script).Require().Output));
@@ -38,25 +33,6 @@ public sealed class FormerScriptTests
         [false],
         Run("(Get-Command Restore-PgPointInTime).ResolveParameter('Timeline').ParameterSets.Values"
             + ".ValueFromPipelineByPropertyName").Require().As<bool>());
-
-    [Fact]
-    public void A_renamed_check_fails_under_both_ids()
-    {
-        const string Script =
-            """
-            $module = (Get-Command Test-DrTopology).ImplementingType.Assembly
-            $ids = $module.GetType('ZabbixDR.Compatibility.FormerCheckIds')
-            $check = [ZabbixDR.DrCheck]@{ Id = 'patroni.rest.port'; Status = 'Fail'; Finding = 'differs' }
-            $ids::Of($check) | ForEach-Object { "$($_.Id) $($_.Key) $($_.Status) $($_.Reason) $($_.CausedBy)".Trim() }
-            """;
-
-        Assert.Equal(
-            [
-                "patroni.rest.port patroni.rest.port Fail differs",
-                "patroni.restPort patroni.rest.port Fail differs patroni.rest.port",
-            ],
-            Run(Script).Require().As<string>());
-    }
 
     private static ScriptRun Run(string script)
     {

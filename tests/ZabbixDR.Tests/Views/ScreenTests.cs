@@ -36,26 +36,6 @@ public sealed class ScreenTests
     }
 
     [Fact]
-    public void A_difference_of_the_topology_has_one_row_and_its_former_id_has_one_only_when_it_stands_alone()
-    {
-        using var session = ModuleSession.Open();
-        const string Results = """
-            $ids = (Get-Command Test-DrTopology).ImplementingType.Assembly.GetType(
-                'ZabbixDR.Compatibility.FormerCheckIds')
-            $ids::Of([ZabbixDR.DrCheck]@{ Id = 'pgbackrest.retention.full'; Status = 'Fail'; Finding = 'differs' })
-            """;
-
-        var both = Show(session, Results, null);
-        var former = Show(session, $"{Results} | Where-Object Id -eq pgbackrest.retentionFull", null);
-
-        Assert.Contains("pgbackrest.retention.full", Assert.Single(both, IsRow), StringComparison.Ordinal);
-        Assert.Contains("        (former id: pgbackrest.retentionFull)", both);
-        Assert.Contains("pgbackrest.retentionFull", Assert.Single(former, IsRow), StringComparison.Ordinal);
-
-        static bool IsRow(string line) => line.StartsWith("Fail", StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void A_kept_backup_has_its_reason_below_its_row()
     {
         using var session = ModuleSession.Open();
@@ -251,9 +231,7 @@ public sealed class ScreenTests
     public void In_a_script_each_result_is_shown_as_at_the_prompt(string script)
     {
         using var session = ModuleSession.Open();
-        var results = Types(session).Select(type => Sample.Of(type))
-            .Where(result => result!.GetType().Name is not ("DrFinding" or "ReadinessCheck" or "TopologyCheck"))
-            .ToArray();
+        var results = Types(session).Select(type => Sample.Of(type)).ToArray();
         var alone = results.SelectMany(result => Show(session, result)).ToList();
 
         var together = Show(session, $"$copier = [Management.Automation.PSSerializer]; {script}", results);

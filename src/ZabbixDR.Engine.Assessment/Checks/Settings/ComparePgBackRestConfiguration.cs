@@ -99,16 +99,13 @@ public static class ComparePgBackRestConfiguration
                 Comparison.Pass(FileId, name, null, path),
                 Comparison.Same(Prefix + "owner", name, $"{user}:{user} 640", access),
                 .. entries.Where(entry => entry is { IsDefault: false, IsSecret: false })
-                    .Select(entry => Keyed(
-                        entry, Option(name, entry, entry.ValueIn(configuration.Text, client.Stanza)))),
+                    .Select(entry => Option(name, entry, entry.ValueIn(configuration.Text, client.Stanza))),
                 .. secrets,
                 Duplicates(name, configuration.Text),
                 .. accepted,
             ],
             configuration);
     }
-
-    private static TopologyCheck Keyed(ConfigurationEntry entry, DrCheck check) => new(check) { Key = entry.Key };
 
     private static async Task<IReadOnlyList<DrCheck>> EnvironmentAsync(
         DeploymentSession deployment, INode node, CancellationToken cancellation)
@@ -181,8 +178,7 @@ public static class ComparePgBackRestConfiguration
         return
         [
             .. entries.Where(entry => entry.IsSecret)
-                .Select(entry => Keyed(
-                    entry, Secret(node.Name, entry, entry.ValueIn(configured, deployment.PgBackRest.Stanza)))),
+                .Select(entry => Secret(node.Name, entry, entry.ValueIn(configured, deployment.PgBackRest.Stanza))),
         ];
     }
 

@@ -18,11 +18,11 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
         ["archive_mode", "archive_command", "archive_library", "archive_timeout", "wal_level", "restore_command"];
 
     /// <summary>Reads a node. Changes nothing.</summary>
-    /// <returns>Patroni's configuration there, null if there is none; and the settings of ALTER SYSTEM.</returns>
+    /// <returns>Patroni's configuration there, null if there is none.</returns>
     /// <exception cref="DrException">
     /// <c>ArchivingOverridden</c>, those of <see cref="PatroniOnNode"/> and of <see cref="PatroniClient"/>.
     /// </exception>
-    public async Task<(PatroniOnNode? Patroni, IReadOnlyDictionary<string, string>? AlterSystem)> RequireNoneAsync(
+    public async Task<PatroniOnNode?> RequireNoneAsync(
         DeploymentSession deployment, INode node, CancellationToken cancellation)
     {
         // Fails if Patroni does not run there: the node would keep its old settings without notice.
@@ -54,7 +54,7 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
                     + string.Join(" ", set.Select(one => $"ALTER SYSTEM RESET {one.Key};")));
         }
 
-        return (patroni, altered.ToDictionary(one => one.Key, one => ShownValue.Of(one.Key, one.Value)));
+        return patroni;
     }
 
     /// <summary>

@@ -56,8 +56,6 @@ public sealed class EnableWalArchiving : IWalArchiving
 
     private IReadOnlyList<string> Replaced { get; init; } = [];
 
-    private IReadOnlyList<PgWalArchivingNode> Nodes { get; init; } = [];
-
     // What Patroni's configuration gives each node while it is a standby.
     private Dictionary<string, string> RestoreCommands { get; init; } = [];
 
@@ -91,9 +89,8 @@ public sealed class EnableWalArchiving : IWalArchiving
         {
             Warnings = warnings,
             Replaced = replaced,
-            Nodes = [.. nodes.Select(one => one.Node)],
             RestoreCommands = nodes.ToDictionary(
-                one => one.Node.Node, one => new RecoverySettings(after, one.Patroni).RestoreCommand!.Value),
+                one => one.Node, one => new RecoverySettings(after, one.Patroni).RestoreCommand!.Value),
         };
     }
 
@@ -156,24 +153,23 @@ public sealed class EnableWalArchiving : IWalArchiving
             .ConfigureAwait(false);
     }
 
-    private static async Task<List<(PgWalArchivingNode Node, PatroniOnNode? Patroni)>> ReadNodesAsync(
+    private static async Task<List<(string Node, PatroniOnNode? Patroni)>> ReadNodesAsync(
         DeploymentSession deployment, ArchivingOverrides overrides, CancellationToken cancellation)
     {
         var outcomes = deployment.Patroni.Nodes.ForEachAsync(
             (node, stop) => overrides.RequireNoneAsync(deployment, node, stop),
             NodeFanOut.DefaultThrottleLimit,
             cancellation);
-        var (failures, nodes) = (new List<DrException>(), new List<(PgWalArchivingNode, PatroniOnNode?)>());
+        var (failures, nodes) = (new List<DrException>(), new List<(string, PatroniOnNode?)>());
         await foreach (var outcome in outcomes.ConfigureAwait(false))
         {
-            var ((patroni, altered), name) = (outcome.Value, outcome.Node.Name);
             if (outcome.Failure is { } failure)
             {
                 failures.Add(failure);
             }
             else
             {
-                nodes.Add((new() { Node = name, ConfigFile = patroni?.Path, AlterSystem = altered! }, patroni));
+                nodes.Add((outcome.Node.Name, outcome.Value));
             }
         }
 
@@ -181,7 +177,7 @@ public sealed class EnableWalArchiving : IWalArchiving
     }
 
     private static List<string> CheckNodes(
-        List<(PgWalArchivingNode Node, PatroniOnNode? Patroni)> nodes,
+        List<(string Node, PatroniOnNode? Patroni)> nodes,
         ArchivingTarget target,
         JsonObject before,
         JsonObject after)
@@ -196,12 +192,12 @@ public sealed class EnableWalArchiving : IWalArchiving
                 faults = faults.Append(overridden);
             }
 
-            findings.AddRange(faults.Select(fault => ((string?)$"{node.Node}", $"{fault.Finding}. {fault.Remedy}")));
+            findings.AddRange(faults.Select(fault => ((string?)node, $"{fault.Finding}. {fault.Remedy}")));
             try
             {
-                if (new ArchivingOverrides(target).CheckRestoreCommand(node.Node, patroni, before, after) is { } text)
+                if (new ArchivingOverrides(target).CheckRestoreCommand(node, patroni, before, after) is { } text)
                 {
-                    warnings.Add((node.Node, text));
+                    warnings.Add((node, text));
                 }
             }
             catch (DrException failure)
@@ -320,15 +316,6 @@ public sealed class EnableWalArchiving : IWalArchiving
             Stanza = _target.Stanza,
             Leader = leader.Name,
             Changes = changes,
-            Configuration = _configuration.Settings,
-            Nodes =
-            [
-                .. Nodes.Select(one => one with
-                {
-                    Restarted = restarted.Contains(one.Node),
-                    PendingRestart = pending.Contains(one.Node),
-                }),
-            ],
             Restarted = restarted,
             PendingRestart = pending,
             ArchivedWal = archiver.LastArchivedWal,

@@ -135,7 +135,6 @@ internal sealed class ServerArchiving(
             Stanza = target.Stanza,
             Leader = node.Name,
             Changes = ShownChanges,
-            Nodes = [new() { Node = node.Name, Restarted = Restarts, PendingRestart = isPending }],
             Restarted = Restarts ? [node.Name] : [],
             PendingRestart = isPending ? [node.Name] : [],
             ArchivedWal = archiver.LastArchivedWal,

@@ -33,7 +33,7 @@ namespace ZabbixDR.Commands.Checks;
 /// <seealso cref="TestPgBackRestConfigurationCommand"/>
 /// <seealso cref="TestDrReadinessCommand"/>
 [Cmdlet(VerbsDiagnostic.Debug, "DrDeployment")]
-[OutputType(typeof(DrCheck), typeof(DrFinding))]
+[OutputType(typeof(DrCheck))]
 public sealed class DebugDrDeploymentCommand : DeploymentCmdlet
 {
     /// <summary>
@@ -58,7 +58,7 @@ public sealed class DebugDrDeploymentCommand : DeploymentCmdlet
         using var progress = Progress("Looking for faults");
         await foreach (var finding in DiagnosisRun.RunAsync(Deployment, Subject, Timeout, progress, cancellation))
         {
-            WriteObject(new DrFinding(finding));
+            WriteObject(finding);
         }
     }
 }

@@ -26,7 +26,7 @@ namespace ZabbixDR.Commands.Checks;
 /// <seealso cref="TestDrTopologyCommand"/>
 /// <seealso cref="TestDrReadinessCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "DrNode")]
-[OutputType(typeof(DrCheck), typeof(ReadinessCheck))]
+[OutputType(typeof(DrCheck))]
 public sealed class TestDrNodeCommand : ObservedNodesCmdlet
 {
     /// <summary>
@@ -70,7 +70,7 @@ public sealed class TestDrNodeCommand : ObservedNodesCmdlet
         await foreach (var check in NodeReadiness.RunAsync(
             Deployment, nodes, Profile, thresholds, ThrottleLimit, cancellation))
         {
-            WriteObject(new ReadinessCheck(check));
+            WriteObject(check);
         }
     }
 }

@@ -61,7 +61,7 @@ namespace ZabbixDR.Commands.Checks;
 /// <seealso cref="TestDrNodeCommand"/>
 /// <seealso cref="Schedules.InstallDrScheduleCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "DrReadiness", DefaultParameterSetName = "Checks")]
-[OutputType(typeof(DrCheck), typeof(ReadinessCheck), typeof(DrReadinessSummary), typeof(bool))]
+[OutputType(typeof(DrCheck), typeof(DrReadinessSummary), typeof(bool))]
 public sealed class TestDrReadinessCommand : ThresholdsCmdlet
 {
     private readonly List<string> _ids = [];
@@ -125,7 +125,7 @@ public sealed class TestDrReadinessCommand : ThresholdsCmdlet
         Action<DrCheck> take = Quiet || Summary ? checks.Add : check => WriteObject(check);
         await foreach (var check in CheckRun.ReadinessAsync(Deployment, ids, thresholds, cancellation))
         {
-            take(new ReadinessCheck(check));
+            take(check);
         }
 
         if (Quiet || Summary)

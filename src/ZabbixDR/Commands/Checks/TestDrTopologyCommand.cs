@@ -1,4 +1,3 @@
-using ZabbixDR.Compatibility;
 using ZabbixDR.Engine.Checks.Settings;
 using ZabbixDR.Engine.Nodes;
 
@@ -31,7 +30,7 @@ namespace ZabbixDR.Commands.Checks;
 /// <seealso cref="TestDrNodeCommand"/>
 /// <seealso cref="TestPgBackRestConfigurationCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "DrTopology")]
-[OutputType(typeof(DrCheck), typeof(TopologyCheck))]
+[OutputType(typeof(DrCheck))]
 public sealed class TestDrTopologyCommand : DeploymentCmdlet
 {
     /// <summary>Maximum number of nodes to query at the same time, 1 to 1024. Default: 16.</summary>
@@ -44,7 +43,7 @@ public sealed class TestDrTopologyCommand : DeploymentCmdlet
     {
         await foreach (var check in CompareTopology.RunAsync(Deployment, ThrottleLimit, cancellation))
         {
-            WriteObject(FormerCheckIds.Of(check), enumerateCollection: true);
+            WriteObject(check);
         }
     }
 }

@@ -23,7 +23,7 @@ namespace ZabbixDR.Commands.Checks;
 /// <seealso cref="Backups.InstallPgBackRestConfigurationCommand"/>
 /// <seealso cref="TestDrTopologyCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "PgBackRestConfiguration")]
-[OutputType(typeof(DrCheck), typeof(TopologyCheck))]
+[OutputType(typeof(DrCheck))]
 public sealed class TestPgBackRestConfigurationCommand : ObservedNodesCmdlet
 {
     /// <summary>Maximum number of nodes to query at the same time, 1 to 1024. Default: 16.</summary>
@@ -46,6 +46,6 @@ public sealed class TestPgBackRestConfigurationCommand : ObservedNodesCmdlet
         var nodes = InstallPgBackRestConfiguration.NodesOf(Deployment).Intersect(ChosenNodes());
         var checks = await ComparePgBackRestConfiguration.RunAsync(
             Deployment, nodes, ThrottleLimit, Timeout, cancellation);
-        WriteObject(checks.Select(check => new TopologyCheck(check)), enumerateCollection: true);
+        WriteObject(checks, enumerateCollection: true);
     }
 }

@@ -10,7 +10,6 @@ public sealed class RepeatedFindings
 {
     private readonly Dictionary<string, (string Id, string Node)> _first = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (string Id, bool IsSilent)> _withoutSsh = new(StringComparer.Ordinal);
-    private (string Id, string Node) _last = ("", "");
 
     /// <summary>Notes a result. Returns whether it says why there is no SSH login on its node.</summary>
     public bool Note(string id, string node, string? cause, string? causeNode = null)
@@ -36,14 +35,6 @@ public sealed class RepeatedFindings
     public static string WithoutNode(string node, string text) => string.IsNullOrEmpty(node)
         ? text
         : Regex.Replace(text, $@"(?<![\w-]){Regex.Escape(node)}(?![\w-])", "<node>");
-
-    /// <summary>Notes a row. Returns whether the row above has another given id, and the same node.</summary>
-    internal bool Follows(string? above, string id, string node)
-    {
-        var follows = _last == (above, node);
-        _last = (id, node);
-        return follows;
-    }
 
     internal string Shorten(string status, string id, string node, (string? Name, string? Node) cause, string text)
     {

@@ -26,10 +26,6 @@ public static partial class ScreenText
     [ThreadStatic]
     private static RepeatedFindings? s_findings;
 
-    // The line that replaces the next row, because that only repeats the row above.
-    [ThreadStatic]
-    private static string? s_note;
-
     /// <summary>Notes the table of the next result. PowerShell's groups have an empty line below a header.</summary>
     /// <param name="output">A syntax tree of the view, which PowerShell parses anew for each output.</param>
     /// <param name="table">The name of the table; empty if the result is not a row.</param>
@@ -41,22 +37,13 @@ public static partial class ScreenText
             s_tables.AddOrUpdate(output, last = new Table(table, new RepeatedFindings()));
         }
 
-        (s_findings, s_note) = (last.Findings, null);
+        s_findings = last.Findings;
     }
 
     /// <summary>The text of a check's row, or a reference if an earlier row has the same cause.</summary>
     public static string Once(PSObject check, string text)
     {
         var findings = Interlocked.Exchange(ref s_findings, null);
-
-        // Test-DrTopology returns a result again under its former id. Alone, as after a filter, that is a whole row.
-        var current = check.BaseObject is TopologyCheck { CausedBy: { } id } ? id : null;
-        if (findings?.Follows(current, Of("Id"), Of("Node")) is true)
-        {
-            s_note = $"{new string(' ', DeepestIndent)}(former id: {Of("Id")})";
-            return "";
-        }
-
         return findings is null || Of("IsAccepted") == bool.TrueString
             ? text
             : findings.Shorten(Of("Status"), Of("Id"), Of("Node"), (Of("Cause"), Of("CauseNode")), text);
@@ -96,11 +83,6 @@ public static partial class ScreenText
     /// <param name="cells">The texts of the cells.</param>
     public static string Row(PSHost host, int[] widths, string[] cells)
     {
-        if (Interlocked.Exchange(ref s_note, null) is { } note)
-        {
-            return note;
-        }
-
         var (columns, start) = (ColumnsOf(host), 0);
         var (row, indent) = (new ScreenLines(columns), Math.Min(Math.Abs(widths[0]) + 1, DeepestIndent));
         var first = cells[0].Split("\n  ", 2);

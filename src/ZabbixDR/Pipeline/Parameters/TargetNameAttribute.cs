@@ -42,7 +42,7 @@ public sealed class TargetNameAttribute : ArgumentTransformationAttribute
         [TargetKind.Loss] = ("a site, a link or a node", [.. s_nodes, "DrSurvival.Lost"]),
         [TargetKind.Site] = ("a site", ["DrSurvival.Lost"]),
         [TargetKind.Topology] = ("a topology file", ["DrDeployment.Path", "DrTopology.Path"]),
-        [TargetKind.Check] = ("a readiness check", ["DrCheck.Id", "ReadinessCheck.Id"]),
+        [TargetKind.Check] = ("a readiness check", ["DrCheck.Id"]),
     };
 
     private readonly TargetKind _kind;

@@ -56,8 +56,7 @@ public sealed class ZabbixStartTests(LabFixture fixture) : SingleServerChain(fix
             + "-ZabbixProgram /opt/probe/zabbix_server").As<PgRestoreDrill>());
 
         Assert.Equal("", await TracesAsync());
-        Assert.Equal(
-            (PgDrillSubject.ZabbixStart, CheckStatus.Pass), (drill.Checks[^1].Subject, drill.Checks[^1].Status));
+        Assert.Equal(("drill.zabbix-start", CheckStatus.Pass), (drill.Checks[^1].Id, drill.Checks[^1].Status));
         var schema = ZabbixReleases.NewSchema;
         Assert.Equal((schema, schema), (drill.Zabbix!.SchemaBefore, drill.Zabbix.SchemaAfter));
         Assert.Equal("", await ShellAsync("pgrep zabbix_server || systemctl list-units -q --all 'zabbixdr-*'"));

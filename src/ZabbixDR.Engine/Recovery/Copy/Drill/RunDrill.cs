@@ -311,7 +311,7 @@ public sealed class RunDrill
             Stop = log.Stop ?? "",
             ReachedTime = log.LastTransactionAt,
             ReachedLsn = log.RedoneTo,
-            Checks = [.. report.Checks().Select(check => new PgDrillCheck(check))],
+            Checks = [.. report.Checks()],
             Content = report.Data?.Content?.ByName.ToDictionary(fact => fact.Key, fact => fact.Value) ?? [],
             Phases = phases,
             Zabbix = _zabbix?.Result,
