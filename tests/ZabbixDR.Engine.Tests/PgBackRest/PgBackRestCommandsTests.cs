@@ -1,10 +1,22 @@
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Restore;
+using ZabbixDR.Engine.Tests.Recovery.Copy.Drill;
 
 namespace ZabbixDR.Engine.Tests.PgBackRest;
 
 public sealed class PgBackRestCommandsTests
 {
+    private const string Logging = "--log-level-console=detail --log-level-stderr=off --log-timestamp";
+    private const string Resets = "--reset-db-include --reset-db-exclude --reset-recovery-option";
+
+    private static readonly RestoreCommands s_restores = new(new("zabbix-cluster", "postgres", null));
+
+    private static readonly RestoreOptions s_latest = new(
+        DrillSamples.Set("20260314-010203F", DateTimeOffset.UnixEpoch) with { Repository = 2, Timeline = 1 },
+        RecoveryTarget.Latest,
+        Timeline: 1,
+        "/data");
+
     [Theory]
     [InlineData(
         PgBackRestBackupType.Full,
@@ -42,8 +54,7 @@ public sealed class PgBackRestCommandsTests
     public void A_restore_names_set_target_and_timeline(
         RecoveryTargetKind kind, string? value, bool exclusive, string options)
     {
-        var command = new RestoreCommands(new("zabbix-cluster", "postgres", null)).Restore(
-            2, "20260314-010203F", new RecoveryTarget(kind, value, exclusive), 3, "/data");
+        var command = s_restores.Restore(s_latest with { Target = new(kind, value, exclusive), Timeline = 3 });
 
         Assert.Equal(
             "pgbackrest --stanza=zabbix-cluster --pg1-path=/data --repo=2 --set=20260314-010203F "
@@ -53,20 +64,53 @@ public sealed class PgBackRestCommandsTests
             ZabbixDR.Engine.Nodes.ShellQuoting.Quote(command));
     }
 
-    [Fact]
-    public void A_restore_beside_the_service_takes_no_path_from_the_configuration_and_needs_no_history()
+    [Theory]
+    [InlineData(false, "--no-delta ", "")]
+    [InlineData(true, "", "--delta --force ")]
+    public void A_restore_beside_the_service_takes_no_path_from_the_configuration_and_needs_no_history(
+        bool keepsFiles, string before, string after)
     {
-        var command = new RestoreCommands(new("zabbix-cluster", "postgres", null)).RestoreBeside(
-            1, "20260314-010203F", RecoveryTarget.Latest, null, new ScratchPlace("/scratch"), 1);
+        var options = s_latest with
+        {
+            DataDirectory = "/scratch/data",
+            Scratch = new("/scratch"),
+            Processes = 4,
+            KeepsFiles = keepsFiles,
+        };
 
-        string[] expected =
-        [
-            "--spool-path=/scratch/data/spool", "--lock-path=/scratch/lock", "--no-link-all", "--reset-link-map",
-            "--reset-tablespace-map", "--no-delta", "--archive-mode=off", "--target-timeline=current",
-            "--reset-pg1-host",
-        ];
-        Assert.Empty(expected.Except(command));
-        Assert.Empty(command.Intersect(["--delta", "--archive-mode=preserve"]));
+        Assert.Equal(
+            "pgbackrest --stanza=zabbix-cluster --pg1-path=/scratch/data --repo=2 --set=20260314-010203F "
+                + $"--type=default --target-timeline=current {Resets} {Logging} --spool-path=/scratch/data/spool "
+                + $"--no-link-all --reset-link-map {before}--reset-pg1-host --lock-path=/scratch/lock "
+                + "--log-level-file=off --tablespace-map-all=/scratch/tablespaces --reset-tablespace-map "
+                + $"--archive-mode=off --process-max=4 {after}restore",
+            string.Join(' ', s_restores.Restore(options)));
+    }
+
+    [Fact]
+    public void A_copy_for_the_service_keeps_archiving_and_leaves_the_spool_and_the_links_alone() => Assert.EndsWith(
+        $"--delta {Resets} --archive-mode=preserve {Logging} --spool-path=/data/spool --no-link-all --reset-link-map "
+            + "restore",
+        string.Join(' ', s_restores.Restore(s_latest with { IsCopy = true })),
+        StringComparison.Ordinal);
+
+    [Fact]
+    public void A_set_with_page_errors_is_restored_to_its_end() => Assert.Equal(
+        ["env", "PGBACKREST_CHECKSUM_PAGE_ERROR=n", .. s_restores.Restore(s_latest)],
+        s_restores.Restore(s_latest with { Set = s_latest.Set with { HasPageErrors = true } }));
+
+    [Fact]
+    public void A_copy_fetches_WAL_with_its_own_lock_and_only_the_script_may_prefetch()
+    {
+        const string Quiet = "pgbackrest --stanza=zabbix-cluster --log-level-console=off --log-level-stderr=warn";
+        const string Rest =
+            "--repo=2 --pg1-path=/data --reset-pg1-host --lock-path=/lock --log-level-file=off archive-get";
+
+        Assert.Equal(
+            $"{Quiet} --no-archive-async {Rest}", string.Join(' ', s_restores.FetchWords(2, "/data", "/lock")));
+        Assert.Equal(
+            $"sh /run/fetch-wal.sh {Quiet} {Rest}",
+            string.Join(' ', s_restores.PrefetchWords(2, "/run", "/data", "/lock")));
     }
 
     [Fact]

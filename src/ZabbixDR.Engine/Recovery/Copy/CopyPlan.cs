@@ -28,13 +28,13 @@ internal sealed record CopyPlan(
     public UnitRequest ToUnit(DeploymentSession deployment, CopyRequest request)
     {
         var (server, scratch, bin) = (Server(deployment), Unit.Scratch, Unit.Place.BinDirectory);
-        var restore = deployment.PgBackRest.RestoreOn(Unit.Place.Node).RestoreSetBeside(
-            Path.Set, IsStandby ? RecoveryTarget.Latest : Stops[0].Target, Path.Timeline, scratch, request.Processes);
+        var target = IsStandby ? RecoveryTarget.Latest : Stops[0].Target;
+        var restore = Unit.Restore(deployment, Path, target, request.Processes, keepsFiles: LeftOut.Files.Count > 0);
         string[] firstCommit = IsStandby ? [$"{Path.At!.Value.Position}", Stops[0].Target.Value!] : [];
         string[] arguments =
         [
             server.Settings.User, "sh", $"{scratch.Directory}/temporary-copy.sh", scratch.Directory, bin,
-            ShellQuoting.Quote(LeftOut.Files.Count > 0 ? RestoreCommands.KeepingFiles(restore) : restore),
+            restore,
             ShellQuoting.Quote(server.Command),
             ShellQuoting.Quote([$"{bin}/{Psql.Program}", .. new Psql(server.Reached).Arguments]),
             .. firstCommit,

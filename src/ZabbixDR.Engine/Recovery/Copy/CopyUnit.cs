@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using ZabbixDR.Engine.Nodes.Streams;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.PgBackRest.Restore;
+using ZabbixDR.Engine.Recovery.Targets;
 
 namespace ZabbixDR.Engine.Recovery.Copy;
 
@@ -23,6 +24,19 @@ internal sealed record CopyUnit(string Id, CopyPlace Place)
 
     /// <summary>The command with which a user stops and removes the copy.</summary>
     public string EndCommand => $"sudo systemctl stop {Name.Service}";
+
+    /// <summary>The command that restores the copy, quoted for a shell.</summary>
+    public string Restore(
+        DeploymentSession deployment, RecoveryPath path, RecoveryTarget target, int processes, bool keepsFiles)
+    {
+        var options = new RestoreOptions(path.Set, target, path.Timeline, Scratch.DataDirectory)
+        {
+            Scratch = Scratch,
+            Processes = processes,
+            KeepsFiles = keepsFiles,
+        };
+        return ShellQuoting.Quote(deployment.PgBackRest.RestoreOn(Place.Node).Restore(options));
+    }
 
     /// <summary>The program that fetches the copy's WAL. The segment and the file to write must follow.</summary>
     public string[] Fetch(DeploymentSession deployment, int repository) => deployment.PgBackRest.RestoreOn(Place.Node)

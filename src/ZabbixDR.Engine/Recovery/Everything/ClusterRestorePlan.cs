@@ -163,8 +163,6 @@ public static class ClusterRestorePlan
         var settings = facts.StartsAt is null ? [] : UseSurvivingData.Settings(timeline);
         var server = target.Standalone(deployment, set, target.DataDirectory, settings)
             .EndingBefore(facts.Path.Gap?.Hole).Above(timeline, facts.Path.Use.HiddenTimeline);
-        var restore = deployment.PgBackRest.RestoreOn(target.Node)
-            .RestoreSet(set, goal, timeline, target.DataDirectory);
 
         // Patroni builds the replicas from the first repository with sets. After a rollback to a kept set of another
         // one, none of those is in the new history. A newest set that is damaged, or of another database, must be
@@ -205,7 +203,7 @@ public static class ClusterRestorePlan
             .. PlanSteps.InParallel([
                 .. layout.DuringRestore(deployment, facts),
                 facts.StartsAt is null
-                    ? RestoreBackupSet.Plan(target, target.DataDirectory, postgres.User, restore, set)
+                    ? RestoreBackupSet.Plan(deployment, target, new(set, goal, timeline, target.DataDirectory))
                     : UseSurvivingData.Plan(target, postgres.User, set),
                 facts.OwnWal?.AddTo(facts, postgres.User),
                 RecoverToTarget.Plan(target, server, goal) with

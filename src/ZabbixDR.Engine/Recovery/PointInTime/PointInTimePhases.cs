@@ -74,6 +74,8 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
     private PointInTimeRequest Chosen =>
         Request with { Set = Set.Label, Repository = Set.Repository, Timeline = recovery.Path.Timeline };
 
+    private RestoreOptions Options => new(Set, Request.Target, recovery.Path.Timeline, _copy.DataDirectory);
+
     private bool Pauses => Request.Target.Kind != RecoveryTargetKind.Latest;
 
     private CheckRecoveredData Acceptance => CheckRecoveredData.Plan(Target, _copy, Request.Target, recovery.Path) with
@@ -113,24 +115,15 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
         Stop([VerifyPreparation.Plan(Target, _copy, Primary!), AdvanceIds.Plan(Target, _copy, Serving).Again()])
             .Prepend(WriteCheckpoint.Plan(Primary!));
 
-    public DrPlanStep RestoreBeside()
-    {
-        var command = RestoreCommands.AsCopy(RestoreCommand(links: null), _copy.DataDirectory);
-        var step = RestoreBackupSet.Plan(Target, _copy.DataDirectory, _copy.Settings.User, command, Set);
-        return step.SeededFrom(Target.DataDirectory) with
+    public DrPlanStep RestoreBeside() =>
+        Restore(Options with { IsCopy = true }).SeededFrom(Target.DataDirectory) with
         {
             IsBackground = !recovery.StopsFirst,
             Leaves = recovery.Leaves,
             Destructive = false,
         };
-    }
 
-    public DrPlanStep RestoreInPlace()
-    {
-        var command = RestoreCommand(recovery.Links);
-        var step = RestoreBackupSet.Plan(Target, _copy.DataDirectory, _copy.Settings.User, command, Set);
-        return step with { Destructive = true };
-    }
+    public DrPlanStep RestoreInPlace() => Restore(Options with { Links = recovery.Links }) with { Destructive = true };
 
     public DrPlanStep? CopyWalEarly() => Target.Wal is null ? null : CopyOldWal.Plan(Target, Postgres.User);
 
@@ -287,8 +280,7 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
     private SetServicePasswords SetPasswordsOfFiles() =>
         SetServicePasswords.Plan(Target.Node, _copy, PatroniNodes, recovery.Zabbix.Select(one => one.Node));
 
-    private IReadOnlyList<string> RestoreCommand(SetLinks? links) => deployment.PgBackRest.RestoreOn(Target.Node)
-        .RestoreSet(Set, Request.Target, recovery.Path.Timeline, _copy.DataDirectory, links);
+    private RestoreBackupSet Restore(RestoreOptions options) => RestoreBackupSet.Plan(deployment, Target, options);
 
     private static MoveDataAside MoveOldData(ServerToRecover target, PostgresSettings postgres) => MoveDataAside.Plan(
         target.Node,

@@ -85,8 +85,7 @@ internal sealed record DrillScript(
 
     /// <summary>The restore command, quoted for a shell.</summary>
     private string Restore(DeploymentSession deployment) =>
-        ShellQuoting.Quote(deployment.PgBackRest.RestoreOn(Place.Node).RestoreSetBeside(
-            Path.Set, Target, Path.Timeline, Scratch, Request.Processes));
+        Unit.Restore(deployment, Path, Target, Request.Processes, keepsFiles: false);
 
     /// <summary>
     /// The command that dumps one table from the kept instance. The user replaces TABLE with its name. pg_dump writes

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Output;
+using ZabbixDR.Engine.PgBackRest.Restore;
 using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs.Prerequisites;
@@ -45,13 +46,11 @@ internal sealed record RestoreBackupSet : UnitStep
     /// </summary>
     public FreeSpace? Leaves { get; init; }
 
-    /// <param name="server">The server to recover.</param>
-    /// <param name="data">The directory to restore into.</param>
-    /// <param name="user">The owner of the data directory.</param>
-    /// <param name="command">The program and arguments of pgBackRest.</param>
-    /// <param name="set">The backup set.</param>
-    public static RestoreBackupSet Plan(
-        ServerToRecover server, string data, string user, IReadOnlyList<string> command, PgBackRestBackup set) => new()
+    public static RestoreBackupSet Plan(DeploymentSession deployment, ServerToRecover server, RestoreOptions options)
+    {
+        var (set, data) = (options.Set, options.DataDirectory);
+        var command = deployment.PgBackRest.RestoreOn(server.Node).Restore(options);
+        return new()
         {
             Id = IdOn(server.Node),
             Node = server.Node.Name,
@@ -66,10 +65,11 @@ internal sealed record RestoreBackupSet : UnitStep
             TimeLimit = TimeSpan.FromMinutes(30) + TimeSpan.FromSeconds(set.DatabaseSize / (2 << 20)),
             Run = server.Run,
             Data = data,
-            User = user,
+            User = deployment.Topology.Postgres!.User,
             Mark = server.RestoredMark,
             Command = [.. command],
         };
+    }
 
     /// <summary>The step's id, which is also the name of its unit.</summary>
     public static string IdOn(INode node) => $"restore-{node.Name}";
