@@ -54,6 +54,8 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
 
     protected PointInTimeRequest Request => recovery.Request;
 
+    protected RecoveryTarget Goal => recovery.Goal;
+
     protected ServerToRecover Target => recovery.Target;
 
     protected string Run => Target.Run;
@@ -72,13 +74,13 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
     private INode BackupNode => RepositoryHost.Of(deployment, Set.Repository) ?? Target.Node;
 
     private PointInTimeRequest Chosen =>
-        Request with { Set = Set.Label, Repository = Set.Repository, Timeline = recovery.Path.Timeline };
+        Request with { Target = Goal, Set = Set.Label, Repository = Set.Repository, Timeline = recovery.Path.Timeline };
 
-    private RestoreOptions Options => new(Set, Request.Target, recovery.Path.Timeline, _copy.DataDirectory);
+    private RestoreOptions Options => new(Set, Goal, recovery.Path.Timeline, _copy.DataDirectory);
 
-    private bool Pauses => Request.Target.Kind != RecoveryTargetKind.Latest;
+    private bool Pauses => Goal.Kind != RecoveryTargetKind.Latest;
 
-    private CheckRecoveredData Acceptance => CheckRecoveredData.Plan(Target, _copy, Request.Target, recovery.Path) with
+    private CheckRecoveredData Acceptance => CheckRecoveredData.Plan(Target, _copy, Goal, recovery.Path) with
     {
         Timeline = Request.Timeline,
         Saved = WalToReach,
@@ -100,7 +102,7 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
     public virtual IEnumerable<DrPlanStep?> Prepare() =>
     [
         Primary is null ? null : ArchiveCurrentWal.Plan(Primary, Postgres, Run).Towards(Chosen, recovery.Path.Conflict),
-        VerifyTargetReachable.Plan(Request, recovery.Path),
+        VerifyTargetReachable.Plan(Request with { Target = Goal }, recovery.Path),
     ];
 
     public DrPlanStep? SaveCurrentPasswords() =>
@@ -138,11 +140,11 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
     /// <summary>Replays WAL up to the target. PostgreSQL runs apart from the service, without archiving.</summary>
     public virtual IEnumerable<DrPlanStep?> Recover() =>
     [
-        RecoverToTarget.Plan(Target, _copy, Request.Target) with
+        RecoverToTarget.Plan(Target, _copy, Goal) with
         {
             Repository = Set.Repository,
-            EndOfSet = Request.Target.Kind == RecoveryTargetKind.Immediate ? Set.StoppedAt : null,
-            StopsAtGap = recovery.Path.Gap is not null && Request.Target.Kind == RecoveryTargetKind.Latest,
+            EndOfSet = Goal.Kind == RecoveryTargetKind.Immediate ? Set.StoppedAt : null,
+            StopsAtGap = recovery.Path.Gap is not null && Goal.Kind == RecoveryTargetKind.Latest,
         },
         Pauses ? Acceptance.WhilePaused() : Acceptance,
     ];
@@ -293,11 +295,11 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
 
     private static StandaloneServer Standalone(DeploymentSession deployment, PointInTimeRecovery recovery)
     {
-        var (target, request, set) = (recovery.Target, recovery.Request, recovery.Path.Set);
-        var data = request.InPlace ? target.DataDirectory : target.CopyPath;
+        var (target, set) = (recovery.Target, recovery.Path.Set);
+        var data = recovery.Request.InPlace ? target.DataDirectory : target.CopyPath;
 
         // Without a target, it recovers to the end of the archive.
-        var pause = request.Target.Kind == RecoveryTargetKind.Latest ? [] : StandaloneSettings.Pausing;
+        var pause = recovery.Goal.Kind == RecoveryTargetKind.Latest ? [] : StandaloneSettings.Pausing;
         var server = target.Standalone(deployment, set, data, pause)
             .EndingBefore(recovery.Path.Gap?.Hole).Above(recovery.Path.Timeline, recovery.Path.Use.HiddenTimeline);
         return server with { IsBackground = !recovery.StopsFirst, Leaves = recovery.Leaves };

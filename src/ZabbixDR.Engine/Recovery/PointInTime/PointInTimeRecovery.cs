@@ -11,7 +11,7 @@ using ZabbixDR.Engine.Recovery.Targets;
 namespace ZabbixDR.Engine.Recovery.PointInTime;
 
 /// <summary>A point-in-time recovery that can succeed, and the rules that refuse any other.</summary>
-/// <param name="Request">The user's request, with the target as PostgreSQL needs it.</param>
+/// <param name="Request">The user's request.</param>
 /// <param name="Path">The backup set and the timeline that lead to the target.</param>
 /// <param name="Servers">All servers that are not fenced.</param>
 /// <param name="Primary">The server that accepts writes; null if there is none.</param>
@@ -29,6 +29,9 @@ internal sealed record PointInTimeRecovery(
     ConfigurationToKeep Configuration,
     IReadOnlyList<(INode Node, string Unit)> Zabbix)
 {
+    /// <summary>Where PostgreSQL stops. At a WAL gap, for example, that is not the request's target.</summary>
+    public RecoveryTarget Goal => Path.TargetFor(Request.Target);
+
     /// <summary>The nodes that the operator has fenced. The recovery leaves them out.</summary>
     public IReadOnlyList<INode> Off { get; init; } = [];
 
@@ -37,14 +40,14 @@ internal sealed record PointInTimeRecovery(
     /// only when nothing is written any more.
     /// </summary>
     public bool StopsFirst =>
-        Request.StopFirst || Request.InPlace || Primary is null || Request.Target.Kind == RecoveryTargetKind.Latest;
+        Request.StopFirst || Request.InPlace || Primary is null || Goal.Kind == RecoveryTargetKind.Latest;
 
     /// <summary>Whether the recovered data may lack commits, because they are undone or behind a gap.</summary>
     public bool GoesBack => Undoes || Path.Gap is not null;
 
     /// <summary>Whether the user has chosen to undo commits.</summary>
     public bool Undoes =>
-        Request.Target.Kind != RecoveryTargetKind.Latest || (Primary is not null && Request.Timeline is not null);
+        Goal.Kind != RecoveryTargetKind.Latest || (Primary is not null && Request.Timeline is not null);
 
     /// <summary>Whether it carries the history over. Old data that needs a recovery to its end is damaged.</summary>
     public bool KeepsHistory => Request.KeepHistory
@@ -102,7 +105,7 @@ internal sealed record PointInTimeRecovery(
             .Require(new(Agreement.None, Backup: Agreement.SystemIdentifier | Agreement.Version));
         var leaves = facts.DiskSpace.Unknown is { } lack ? throw lack : facts.DiskSpace.Value;
         var recovery = new PointInTimeRecovery(
-            request with { Target = facts.Path.TargetFor(request.Target) },
+            request,
             facts.Path,
             facts.Servers,
             Array.Find(facts.Servers, server => server.Node.Name == primary),

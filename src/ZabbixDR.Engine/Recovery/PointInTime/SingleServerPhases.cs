@@ -43,7 +43,7 @@ internal sealed class SingleServerPhases(DeploymentSession deployment, PointInTi
     // While the service runs, nothing is saved: the data in use stays as it is until the cutover.
     private string CurrentFiles => Recovery.StopsFirst ? Saved : Target.DataDirectory;
 
-    private bool ReplaysAll => Request.Target.Kind == RecoveryTargetKind.Latest && Recovery.Path.Gap is null;
+    private bool ReplaysAll => Goal.Kind == RecoveryTargetKind.Latest && Recovery.Path.Gap is null;
 
     private IReadOnlyList<string> Push => Deployment.PgBackRest.On(Target.Node).PushOffline();
 
