@@ -176,7 +176,7 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
     private RecoveryTarget Target => (Time, Immediate) switch
     {
         ({ } time, _) => RecoveryTarget.To(time, exclusive: false),
-        (_, true) => new(RecoveryTargetKind.Immediate, null, IsExclusive: false),
+        (_, true) => RecoverySearch.EndOfBackup,
         _ => RecoveryTarget.Latest,
     };
 

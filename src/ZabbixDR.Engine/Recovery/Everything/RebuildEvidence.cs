@@ -39,7 +39,7 @@ internal sealed record RebuildEvidence(IReadOnlyList<string> Archives, IReadOnly
     public static async Task<RecoveryPath> TryAllAsync(DeploymentSession deployment, CancellationToken cancellation)
     {
         await TryAsync(deployment, deployment.Nodes.All, cancellation).ConfigureAwait(false);
-        var search = new RecoverySearch(RecoveryTarget.Latest, null, null, null);
+        var search = new RecoverySearch(RecoveryTarget.Latest);
         return (await FindRecoveryPath.RunAsync(deployment, search, isArchiving: true, cancellation)
             .ConfigureAwait(false)).Path;
     }

@@ -42,7 +42,7 @@ internal sealed record RefusedRecovery(PointInTimeRequest Request, string Decisi
         OtherPath.Timeline other => request with { Timeline = request.Timeline ?? other.Number },
         OtherPath.EndOfSet { Set: var set } => request with
         {
-            Target = new(RecoveryTargetKind.Immediate, null, IsExclusive: false),
+            Target = RecoverySearch.EndOfBackup,
             Set = set.Label,
             Repository = set.Repository,
             Timeline = null,

@@ -15,10 +15,6 @@ public static class PathSelection
     /// Decides whether the cluster can be recovered to a target now, from the archived WAL. A real recovery is judged
     /// in the same way right before the service is stopped.
     /// </summary>
-    /// <param name="target">
-    /// The target; <see cref="RecoveryTarget.Latest"/> means everything that was committed.
-    /// </param>
-    /// <param name="source">The backup set, repository and timeline to use; null where any will do.</param>
     /// <param name="timeLimit">The time limit for each repository listing.</param>
     /// <returns>
     /// The verdict, with the reason and a remedy if the target is unreachable. And the repositories that were not read.
@@ -27,36 +23,25 @@ public static class PathSelection
     /// Those of <see cref="ReadRecoveryWindows"/>. The answer is then unknown.
     /// </exception>
     public static Task<TargetVerdict> RunAsync(
-        DeploymentSession deployment, RecoveryTarget target, (string? Set, int? Repository, int? Timeline) source,
-        TimeSpan timeLimit, CancellationToken cancellation)
+        DeploymentSession deployment, RecoverySearch search, TimeSpan timeLimit, CancellationToken cancellation)
     {
-        var (set, repository, timeline) = source;
-        var scope = new RecoverySearch(target, set, repository, timeline).ScopeIn(deployment);
+        var (scope, source) = (search.ScopeIn(deployment), (search.Repository, search.Set));
         return ReadRecoveryWindows.InScopeAsync(
-            deployment, scope, (repository, set), timeLimit, JudgeInAsync, cancellation, one => one.Target.IsReachable);
+            deployment, scope, source, timeLimit, JudgeInAsync, cancellation, one => one.Target.IsReachable);
 
         async Task<TargetVerdict> JudgeInAsync(RecoveryWindows windows) => new(
-            await RunAsync(deployment, target, windows, set, timeline, cancellation).ConfigureAwait(false),
+            await TestAsync(deployment, search with { Repository = null }, windows, cancellation).ConfigureAwait(false),
             windows.Failures);
     }
 
-    /// <summary>
-    /// Decides the same from windows that were already read, so that several targets need only one reading.
-    /// </summary>
-    /// <param name="windows">The recovery windows, from <see cref="ReadRecoveryWindows"/>.</param>
-    /// <param name="set">The backup set to restore; null for the last one that reaches the target.</param>
-    /// <param name="timeline">The timeline to follow; null for the cluster's current one.</param>
-    /// <exception cref="DrException">Archived WAL that the answer depends on could not be read.</exception>
-    public static async Task<PgRecoveryTarget> RunAsync(
-        DeploymentSession deployment, RecoveryTarget target, RecoveryWindows windows, string? set, int? timeline,
-        CancellationToken cancellation)
+    private static async Task<PgRecoveryTarget> TestAsync(
+        DeploymentSession deployment, RecoverySearch search, RecoveryWindows windows, CancellationToken cancellation)
     {
-        var search = new RecoverySearch(target, set, null, timeline);
         var verdict = await JudgeAsync(deployment, search, windows, archiving: null, cancellation)
             .ConfigureAwait(false);
         return new PgRecoveryTarget
         {
-            Target = target,
+            Target = search.Target,
             IsReachable = verdict.Path is not null,
             Reason = verdict.Reason,
             Set = verdict.Path?.Set.Label,

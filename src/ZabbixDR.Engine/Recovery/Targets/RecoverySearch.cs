@@ -7,8 +7,12 @@ namespace ZabbixDR.Engine.Recovery.Targets;
 /// <param name="Set">The label of the backup set to restore; null for the last set that reaches the target.</param>
 /// <param name="Repository">The repository's number; null for any.</param>
 /// <param name="Timeline">The timeline to follow; null for the cluster's current one.</param>
-internal sealed record RecoverySearch(RecoveryTarget Target, string? Set, int? Repository, int? Timeline)
+public sealed record RecoverySearch(
+    RecoveryTarget Target, string? Set = null, int? Repository = null, int? Timeline = null)
 {
+    /// <summary>The end of a backup set, without further WAL.</summary>
+    public static RecoveryTarget EndOfBackup { get; } = new(RecoveryTargetKind.Immediate, null, IsExclusive: false);
+
     /// <summary>The time of a transaction, roughly; null if unknown. The search in the WAL begins there.</summary>
     public DateTimeOffset? Near { get; init; }
 
@@ -42,8 +46,19 @@ internal sealed record RecoverySearch(RecoveryTarget Target, string? Set, int? R
     /// </summary>
     public bool IgnoresUnknownDatabase { get; init; }
 
+    /// <summary>The search that a result of another command stands for; null if it stands for none.</summary>
+    public static RecoverySearch? Of(object? result) => result switch
+    {
+        PgRecoveryTarget { Target: not null } tested =>
+            new(tested.Target, tested.Set, tested.Repository, tested.Timeline),
+        PgBackRestBackup set => new(EndOfBackup, set.Label, set.Repository),
+        PgRecoveryWindow window => new(EndOf(window), null, window.Repository, window.Timeline),
+        PgRestorePoint point => new(RecoveryTarget.ToName(point.Name)),
+        _ => null,
+    };
+
     /// <summary>The WAL that the path will probably need; null if it may need any.</summary>
-    public WalScope? ScopeIn(DeploymentSession deployment) => StopsAtGap ? null : new()
+    internal WalScope? ScopeIn(DeploymentSession deployment) => StopsAtGap ? null : new()
     {
         Set = Set,
         Time = Target.AsTime ?? Near,
@@ -52,8 +67,14 @@ internal sealed record RecoverySearch(RecoveryTarget Target, string? Set, int? R
     };
 
     /// <summary>Where this session has seen the commit of the target's transaction.</summary>
-    public PgLsn? SeenIn(DeploymentSession deployment) => Target.Kind == RecoveryTargetKind.Xid
+    internal PgLsn? SeenIn(DeploymentSession deployment) => Target.Kind == RecoveryTargetKind.Xid
         && deployment.SeenCommits.TryGetValue(uint.Parse(Target.Value!, CultureInfo.InvariantCulture), out var seen)
             ? seen
             : null;
+
+    // A recovery to a time needs a later commit, so only the position reaches the last one. Without a position the end
+    // is not known, and the recovery says why.
+    private static RecoveryTarget EndOf(PgRecoveryWindow window) => window.UpperEdgeLsn is { } lastCommit
+        ? RecoveryTarget.To(lastCommit, exclusive: false)
+        : RecoveryTarget.To(window.UpperEdge, exclusive: false);
 }

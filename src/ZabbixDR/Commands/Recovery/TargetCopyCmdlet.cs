@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Recovery.Targets;
 
 namespace ZabbixDR.Commands.Recovery;
 
@@ -32,7 +33,7 @@ public abstract class TargetCopyCmdlet : RecoveryTargetCmdlet, ICopyParameters
     public TimeSpan Timeout { get; set; } = CopyRequest.DefaultTimeLimit;
 
     /// <summary>A request with the parameters, and with a target unless chance chooses one.</summary>
-    private protected T CopyOf<T>(T request, RecoveryPoint? point)
+    private protected T CopyOf<T>(T request, RecoverySearch? point)
         where T : CopyRequest => ICopyParameters.Apply(this, request) with
         {
             Target = point?.Target,

@@ -87,14 +87,13 @@ public sealed class TestPgRecoveryTargetCommand : RecoveryTargetCmdlet
     /// <inheritdoc/>
     protected override async Task ProcessTargetAsync(CancellationToken cancellation)
     {
-        var (target, set, repository, timeline) = GivenPoint();
+        var search = GivenPoint();
         if (Transaction is not null)
         {
             Deployment.SeenCommits[Transaction.Xid] = Transaction.Lsn;
         }
 
-        var verdict = await PathSelection.RunAsync(
-            Deployment, target, (set, repository, timeline), Timeout, cancellation);
+        var verdict = await PathSelection.RunAsync(Deployment, search, Timeout, cancellation);
         foreach (var failure in verdict.Failures)
         {
             WriteFailure(failure);

@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Recovery.Targets;
+
 namespace ZabbixDR.Pipeline.Cmdlets;
 
 /// <summary>A cmdlet that takes a recovery target.</summary>
@@ -146,9 +148,9 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     protected abstract Task ProcessTargetAsync(CancellationToken cancellation);
 
     /// <summary>The target and the way to it. A parameter overrides what a piped object says.</summary>
-    private protected RecoveryPoint GivenPoint()
+    private protected RecoverySearch GivenPoint()
     {
-        var point = RecoveryPoint.Of(Target ?? InputObject?.BaseObject) ?? new(GivenTarget());
+        var point = RecoverySearch.Of(Target ?? InputObject?.BaseObject) ?? new(GivenTarget());
         if (Piped?.ModelType() == typeof(PgWalTransaction)
             && LanguagePrimitives.TryConvertTo(Piped.Properties["Xid"]?.Value, out uint xid)
             && LanguagePrimitives.TryConvertTo($"{Piped.Properties["Lsn"]?.Value}", out PgLsn commit))
@@ -167,7 +169,7 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
         "Lsn" => RecoveryTarget.To(PgLsn.Parse(TargetLsn), Exclusive),
         "Xid" => RecoveryTarget.ToTransaction(TargetXid, Exclusive),
         "Name" => RecoveryTarget.ToName(TargetName),
-        "Immediate" => RecoveryPoint.EndOfBackup,
+        "Immediate" => RecoverySearch.EndOfBackup,
         "Latest" => RecoveryTarget.Latest,
         _ => throw TargetUnset(),
     };

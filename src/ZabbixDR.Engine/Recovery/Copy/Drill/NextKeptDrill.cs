@@ -17,7 +17,7 @@ public sealed record NextKeptDrill(RunDrill? Drill, IReadOnlyList<string> Passed
         var windows = await ReadRecoveryWindows.RunAsync(
             deployment, request.Repository, ReadRepositories.DefaultTimeLimit, cancellation).ConfigureAwait(false);
         var records = await KeptDrills.ReadAsync(deployment, cancellation).ConfigureAwait(false);
-        var end = new RecoveryTarget(RecoveryTargetKind.Immediate, null, IsExclusive: false);
+        var end = RecoverySearch.EndOfBackup;
         var sets = windows.Backups.Where(set => set.Label == (request.Set ?? set.Label)).ToList();
         if (request.Set is not null && !sets.Exists(set => set.IsKept))
         {

@@ -33,7 +33,7 @@ internal static class RandomDrillTarget
             .Where(stopped => stopped > from).Append(window.UpperEdge).Min();
         var target = window.UpperEdgeIs == PgWindowEdge.Exact && from < next
             ? RecoveryTarget.To(from + TimeSpan.FromTicks(random.NextInt64((next - from).Ticks)), exclusive: false)
-            : new RecoveryTarget(RecoveryTargetKind.Immediate, null, IsExclusive: false);
+            : RecoverySearch.EndOfBackup;
         return new RecoverySearch(target, set.Label, window.Repository, window.Timeline);
     }
 

@@ -61,7 +61,7 @@ public sealed class RunDrill
     {
         // Throws SectionMissing if the topology lacks one of them.
         _ = (deployment.Postgres, deployment.PgBackRest);
-        var end = new RecoveryTarget(RecoveryTargetKind.Immediate, null, IsExclusive: false);
+        var end = RecoverySearch.EndOfBackup;
         var given = new RecoverySearch(request.Target ?? end, request.Set, request.Repository, request.Timeline);
         var search = given;
 
