@@ -41,7 +41,7 @@ internal sealed record PutPatroniConfiguration : RunStep
         change.Moves.Count == 0 ? this : this with
         {
             Commands =
-                [.. Commands, .. change.Describe(AddressChange.DynamicFile, AddressChange.LinesOf(settings.Json))],
+                [.. Commands, .. change.Describe(AddressesInJson.DynamicFile, AddressesInJson.LinesOf(settings.Json))],
             Change = change,
         };
 

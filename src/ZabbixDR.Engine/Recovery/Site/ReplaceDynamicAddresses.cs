@@ -17,7 +17,7 @@ internal sealed record ReplaceDynamicAddresses : NodeStep
     public static ReplaceDynamicAddresses Plan(
         INode primary, IReadOnlyList<string> voters, AddressChange change, IEnumerable<string> lines, string run)
     {
-        var kept = $"{RunJournals.NodeFolder}/{run}.{AddressChange.DynamicFile}";
+        var kept = $"{RunJournals.NodeFolder}/{run}.{AddressesInJson.DynamicFile}";
         return new()
         {
             Id = "dynamic-addresses",

@@ -50,7 +50,7 @@ internal sealed record SiteMove(IReadOnlyList<SurvivingHost> Survivors, HostMove
             ? await ConfigurationToKeep.ReadAsync(deployment, voters[0], cancellation).ConfigureAwait(false)
             : null;
         var dynamic = new HostMove(ChangeOn(null))
-            .With([("Patroni's dynamic configuration", AddressChange.LinesOf(json ?? "{}"))]);
+            .With([("Patroni's dynamic configuration", AddressesInJson.LinesOf(json ?? "{}"))]);
         return new SiteMove(survivors, dynamic) { Voters = voters };
 
         AddressChange ChangeOn(string? node) =>

@@ -71,7 +71,7 @@ internal sealed record ReplaceAddresses : NodeStep
         [
             .. Files.Union(Supplied.Select(file => file.Path)),
             .. Data is null ? [] : await ServiceSettings.InDataAsync(Seen, Data, cancellation).ConfigureAwait(false),
-            .. Data is null || Primary is not null ? [] : new[] { $"{Data}/{AddressChange.DynamicFile}" },
+            .. Data is null || Primary is not null ? [] : new[] { $"{Data}/{AddressesInJson.DynamicFile}" },
         ];
         var folders = await FolderToRestore.ForFilesAsync(Seen, paths, cancellation).ConfigureAwait(false);
         if (await NodeFiles.StatAsync(Seen, Prepared, cancellation, user: null).ConfigureAwait(false) is null)
