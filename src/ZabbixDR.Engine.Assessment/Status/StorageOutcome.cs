@@ -8,49 +8,27 @@ namespace ZabbixDR.Engine.Status;
 /// <param name="lostSite">The site that is lost or cut off; null if only one node is lost.</param>
 internal sealed class StorageOutcome(DeploymentState state, Func<string, bool> isLeft, string? lostSite)
 {
-    // A repository on each server's own disk still answers on those that are left, so no promotion waits for it.
-    private readonly ILookup<bool?, RepositorySettings> _outlive = RepositoryRules.In(state.Topology)
-        .Where(one => RepositorySharing.Holder(state, one) is null)
-        .ToLookup(one => RepositoryRules.Outlives(state.Topology, one, isLeft, lostSite));
-
-    private readonly List<(int Number, string Holder)> _unshared =
-    [
-        .. from one in RepositoryRules.In(state.Topology)
-           let holder = RepositorySharing.Holder(state, one)
-           where holder is not null
-           select (one.Number, holder),
-    ];
-
     /// <summary>Warn if all backups are out of reach too, or may be.</summary>
     public CheckStatus Status =>
-        Doubts.Any() || (_outlive[false].Any() && !_outlive[true].Any()) ? CheckStatus.Warn : CheckStatus.Pass;
+        Doubts().Any() || (Lost.Count > 0 && Surviving.Count == 0) ? CheckStatus.Warn : CheckStatus.Pass;
 
     /// <summary>Sentences on the repositories that are lost too, or may be; empty if there is none.</summary>
-    public string Text => string.Join(' ', Doubts.Prepend(OutOfReach).Where(text => text.Length > 0));
+    public string Text => string.Join(' ', Doubts().Prepend(OutOfReach).Where(text => text.Length > 0));
 
-    public string OutOfReach => (_outlive[false].Any(), _outlive.Count + _unshared.Count) switch
+    public string OutOfReach => Lost.Count switch
     {
-        (false, _) => "",
-        (_, 1) => "All backups are unreachable, and no WAL is archived.",
-        _ => $"WAL accumulates, since {RepositoryRules.Names(_outlive[false])} is unreachable.",
+        0 => "",
+        var lost when lost == All.Count => "All backups are unreachable, and no WAL is archived.",
+        _ => $"WAL accumulates, since {RepositoryRules.Names(Lost)} is unreachable.",
     };
 
-    private IEnumerable<string> Doubts
-    {
-        get
-        {
-            foreach (var (number, holder) in _unshared.Where(one => !isLeft(one.Holder)))
-            {
-                yield return $"Repository {number} loses its backups: only the disk of {holder} has them.";
-            }
+    private IReadOnlyList<RepositorySettings> All => RepositoryRules.In(state.Topology);
 
-            if (_outlive[null].Any() && !_outlive[true].Any())
-            {
-                var names = RepositoryRules.Names(_outlive[null]);
-                yield return $"The backups may be unreachable too: the topology gives {names} no site.";
-            }
-        }
-    }
+    private List<RepositorySettings> Lost => Shared(RepositoryFate.Lost);
+
+    private List<RepositorySettings> Surviving => Shared(RepositoryFate.Survives);
+
+    private List<RepositorySettings> WithoutSite => Shared(RepositoryFate.Unknown);
 
     /// <summary>Counts the wait for the archive into the promotion of a standby.</summary>
     /// <param name="promoted">The outcome if the archive answers.</param>
@@ -59,8 +37,8 @@ internal sealed class StorageOutcome(DeploymentState state, Func<string, bool> i
     {
         var next = promoted.Primary!;
         var isSilent = DescribeStatus.BackupFailure(state)?.Kind is DrErrorKind.Timeout or DrErrorKind.Unreachable;
-        var doubtful = _outlive[null].Union(isSilent ? RepositoryRules.Unread(state) : []).ToList();
-        var dead = _outlive[false].Union(doubtful).ToList();
+        var doubtful = WithoutSite.Union(isSilent ? RepositoryRules.Unread(state) : []).ToList();
+        var dead = Lost.Union(doubtful).ToList();
         if (dead.Count == 0 || next.Facts.Value is not { RestoreCommand: [_, ..] command })
         {
             return promoted;
@@ -73,9 +51,9 @@ internal sealed class StorageOutcome(DeploymentState state, Func<string, bool> i
             return promoted with { Text = text, Outage = promoted.Outage + wait };
         }
 
-        if (_outlive[false].Any())
+        if (Lost.Count > 0)
         {
-            var lost = RepositoryRules.Names(_outlive[false]);
+            var lost = RepositoryRules.Names(Lost);
             return Outcome.Down($"{next} is not promoted: its restore_command waits for {lost}.", failover) with
             {
                 LossBytes = promoted.LossBytes,
@@ -91,4 +69,28 @@ internal sealed class StorageOutcome(DeploymentState state, Func<string, bool> i
             Command = new CmdletCall("Enable-PgWalArchiving"),
         };
     }
+
+    private IEnumerable<string> Doubts()
+    {
+        foreach (var repository in All)
+        {
+            if (RepositorySharing.Holder(state, repository) is { } holder && !isLeft(holder))
+            {
+                yield return $"Repository {repository.Number} loses its backups: only the disk of {holder} has them.";
+            }
+        }
+
+        if (WithoutSite.Count > 0 && Surviving.Count == 0)
+        {
+            var names = RepositoryRules.Names(WithoutSite);
+            yield return $"The backups may be unreachable too: the topology gives {names} no site.";
+        }
+    }
+
+    // A repository on each server's own disk still answers on those that are left, so no promotion waits for it.
+    private List<RepositorySettings> Shared(RepositoryFate fate) =>
+    [
+        .. All.Where(one => RepositorySharing.Holder(state, one) is null
+            && RepositoryRules.FateOf(state.Topology, one, isLeft, lostSite) == fate),
+    ];
 }

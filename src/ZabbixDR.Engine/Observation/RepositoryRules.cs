@@ -13,22 +13,22 @@ internal static class RepositoryRules
     public static string? SiteOf(DrTopology topology, RepositorySettings repository) =>
         repository.Site ?? HolderOf(topology, repository)?.Site;
 
-    /// <summary>Whether a repository still answers after a loss; null if that is not known.</summary>
+    /// <summary>Whether a repository still answers after a loss.</summary>
     /// <param name="isLeft">Whether a node is left.</param>
     /// <param name="lostSite">The site that is lost or cut off; null if only a node is lost.</param>
-    public static bool? Outlives(
+    public static RepositoryFate FateOf(
         DrTopology topology, RepositorySettings repository, Func<string, bool> isLeft, string? lostSite)
     {
         if (!new[] { repository.Host, HolderOf(topology, repository)?.Name }.OfType<string>().All(isLeft))
         {
-            return false;
+            return RepositoryFate.Lost;
         }
 
         return (lostSite, SiteOf(topology, repository)) switch
         {
-            (null, _) => true,
-            (_, null) => null,
-            (_, var site) => site != lostSite,
+            (not null, null) => RepositoryFate.Unknown,
+            (not null, var site) when site == lostSite => RepositoryFate.Lost,
+            _ => RepositoryFate.Survives,
         };
     }
 
@@ -50,4 +50,12 @@ internal static class RepositoryRules
                 S3Address.Of(repository).Host is var host && (host == node.Name || host == node.Address),
             _ => false,
         });
+}
+
+/// <summary>What a loss does to a repository. It is unknown if a site is lost, and the repository has none.</summary>
+internal enum RepositoryFate
+{
+    Survives,
+    Lost,
+    Unknown,
 }

@@ -25,25 +25,20 @@ internal sealed record EarlierMoves(IReadOnlyList<(DrPlanStep Step, bool IsDone)
     /// <param name="isRebuilt">Whether this run moves the addresses of an owner.</param>
     public AddressChange For(string? node, AddressChange change, Func<string, bool> isRebuilt)
     {
-        var done = Steps.Where(one => one.IsDone).Select(one => one.Step switch
-        {
-            ReplaceAddresses { Data: null } edit when edit.Node == node => edit.Change,
-            ReplaceDynamicAddresses edit when node is null => edit.Change,
-            _ => AddressChange.None,
-        }).ToList();
+        var done = ChangesAt(node);
 
-        // A host that is back at its archived address has no move in this run.
-        var returned = done.SelectMany(one => one.Moves).Where(move => isRebuilt(move.Owner))
+        // A host that is back at its archived address has no move in this run, but the place may name another address.
+        var returned = done.SelectMany(earlier => earlier.Moves)
+            .Where(move => isRebuilt(move.Owner))
             .ExceptBy(change.Moves.Select(move => move.Owner), move => move.Owner)
             .Select(move => move with { New = move.Old });
-        var moves = change.Moves.Concat(returned).Select(move => move with
-        {
-            Old = done.Aggregate(move.Old, (now, edit) => edit.Moves.FirstOrDefault(one => one.IsOld(now))?.New ?? now),
-        });
+        var fromPresent = change.Moves.Concat(returned)
+            .Select(move => move with { Old = done.Aggregate(move.Old, AddressAfter) })
+            .Where(move => move.Old != move.New);
 
         // The operator may have put old files back. Only where hosts swap addresses can that not be told.
-        var again = change.ReusesAddresses() ? [] : change.Moves;
-        return change with { Moves = [.. moves.Where(move => move.Old != move.New).UnionBy(again, move => move.Old)] };
+        var fromArchived = change.ReusesAddresses() ? [] : change.Moves;
+        return change with { Moves = [.. fromPresent.UnionBy(fromArchived, move => move.Old)] };
     }
 
     /// <summary>The units on a node that an earlier run had yet to reload or restart.</summary>
@@ -51,9 +46,23 @@ internal sealed record EarlierMoves(IReadOnlyList<(DrPlanStep Step, bool IsDone)
         from one in Steps
         where one.Step.Node == node
         from unit in (one.Step as ReloadServices)?.Units ?? []
-        group one.IsDone by unit into runs
-        where !runs.Last()
-        select runs.Key;
+        group one by unit into attempts
+        where !attempts.Last().IsDone
+        select attempts.Key;
+
+    // The changes that were made on a node, or for null in the dynamic configuration. The oldest is first.
+    private List<AddressChange> ChangesAt(string? node) =>
+    [
+        .. Steps.Where(one => one.IsDone).Select(one => one.Step switch
+        {
+            ReplaceAddresses { Data: null } edit when edit.Node == node => edit.Change,
+            ReplaceDynamicAddresses edit when node is null => edit.Change,
+            _ => AddressChange.None,
+        }),
+    ];
+
+    private static string AddressAfter(string address, AddressChange change) =>
+        change.Moves.FirstOrDefault(move => move.IsOld(address))?.New ?? address;
 
     private static bool IsFrom(DrPlan plan, ArchivesToRestore archives) => plan.Request is SiteRestoreRequest
         && archives.Manifests.Keys.Any(archive => plan.Observed.Any(fact => fact.Value == archive.Sha256));
