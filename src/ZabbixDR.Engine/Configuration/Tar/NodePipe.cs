@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Threading.Channels;
+using ZabbixDR.Engine.Nodes.Streams;
 
 namespace ZabbixDR.Engine.Configuration.Tar;
 
@@ -7,7 +8,7 @@ namespace ZabbixDR.Engine.Configuration.Tar;
 /// Hands what a node sends on to whoever reads it here. A slow reader slows the node down instead of filling the
 /// memory. A node that sends too much or nothing more is given up.
 /// </summary>
-internal sealed class NodePipe : Stream
+internal sealed class NodePipe : SequentialStream
 {
     /// <summary>The number of buffers that wait. SSH sends at most 32 KiB at once.</summary>
     private const int Waiting = 16;
@@ -30,20 +31,6 @@ internal sealed class NodePipe : Stream
 
     /// <summary>Whether nothing more came.</summary>
     public bool HasStalled { get; private set; }
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     /// <summary>Tells the reader that nothing more comes.</summary>
     public void End() => _buffers.Writer.Complete();
@@ -129,12 +116,4 @@ internal sealed class NodePipe : Stream
 
     public override int Read(byte[] buffer, int offset, int count) =>
         throw new NotSupportedException("The archive is read asynchronously.");
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 }

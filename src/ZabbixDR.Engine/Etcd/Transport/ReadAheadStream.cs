@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Net.Sockets;
+using ZabbixDR.Engine.Nodes.Streams;
 
 namespace ZabbixDR.Engine.Etcd.Transport;
 
@@ -8,7 +9,7 @@ namespace ZabbixDR.Engine.Etcd.Transport;
 /// each read from the socket costs one or two system calls and a change of threads: half of the processor time of a
 /// fast stream.
 /// </summary>
-internal sealed class ReadAheadStream : Stream
+internal sealed class ReadAheadStream : SequentialStream
 {
     private const int BufferSize = 256 * 1024;
     private readonly NetworkStream _inner;
@@ -17,20 +18,6 @@ internal sealed class ReadAheadStream : Stream
     private int _end;
 
     public ReadAheadStream(NetworkStream inner) => _inner = inner;
-
-    public override bool CanRead => true;
-
-    public override bool CanWrite => true;
-
-    public override bool CanSeek => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         // A read of zero bytes waits for data. Data in the buffer counts: the socket may stay silent for ever.
@@ -53,10 +40,6 @@ internal sealed class ReadAheadStream : Stream
         throw new NotSupportedException("The HTTP stack reads asynchronously.");
 
     public override void Write(byte[] buffer, int offset, int count) => _inner.Write(buffer, offset, count);
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

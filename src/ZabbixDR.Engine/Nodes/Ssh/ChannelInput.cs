@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Nodes.Streams;
+
 namespace ZabbixDR.Engine.Nodes.Ssh;
 
 /// <summary>
@@ -12,21 +14,9 @@ namespace ZabbixDR.Engine.Nodes.Ssh;
 /// <param name="input">SSH.NET's own stream, which sends nothing on a closed channel.</param>
 /// <param name="underLock">Runs an action under that lock.</param>
 /// <param name="window">Reads how many bytes the node accepts at the moment.</param>
-internal sealed class ChannelInput(Stream input, Action<Action> underLock, Func<uint> window) : Stream
+internal sealed class ChannelInput(Stream input, Action<Action> underLock, Func<uint> window) : SequentialStream
 {
     public override bool CanRead => false;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     public override void Write(byte[] buffer, int offset, int count)
     {
@@ -46,15 +36,7 @@ internal sealed class ChannelInput(Stream input, Action<Action> underLock, Func<
         }
     }
 
-    public override void Flush()
-    {
-    }
-
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     // This sends SSH_MSG_CHANNEL_EOF, which must not follow the close either.
     protected override void Dispose(bool disposing)

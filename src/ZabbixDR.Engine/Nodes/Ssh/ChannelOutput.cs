@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Nodes.Streams;
+
 namespace ZabbixDR.Engine.Nodes.Ssh;
 
 /// <summary>
@@ -6,7 +8,7 @@ namespace ZabbixDR.Engine.Nodes.Ssh;
 /// the output is buffered and read without a thread, or that thread writes it directly to a destination. Then a slow
 /// destination slows the sender down instead of filling the memory.
 /// </summary>
-internal sealed class ChannelOutput : Stream
+internal sealed class ChannelOutput : SequentialStream
 {
     // How much text of the login shell is kept for messages, in bytes.
     private const int LongestPreamble = 4096;
@@ -46,20 +48,6 @@ internal sealed class ChannelOutput : Stream
 
     /// <summary>The text before the command's output, at most its first 4 KiB.</summary>
     public string Preamble { get; private set; } = "";
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     // Before the mark, nobody reads, and TryBegin limits the buffer.
     private bool IsFull => _mark is null && _tail - _head >= _bufferLimit;
@@ -138,14 +126,6 @@ internal sealed class ChannelOutput : Stream
 
         HandOn(buffer.AsSpan(offset, count));
     }
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     // SSH.NET calls this at the end of the channel. Buffered output can still be read.
     protected override void Dispose(bool disposing)

@@ -41,10 +41,6 @@ internal sealed class LineStream(Action<string> onLine, Func<Exception>? tooLong
         return ValueTask.CompletedTask;
     }
 
-    public override void Flush()
-    {
-    }
-
     protected override void Dispose(bool disposing)
     {
         _open.Dispose();

@@ -6,7 +6,7 @@ namespace ZabbixDR.Engine.Nodes.Streams;
 /// A program's standard output and input as one stream. If the program fails, reading its end throws the failure: a
 /// refusal by sudo must not look like a normal end.
 /// </summary>
-internal sealed class ProcessStream : Stream
+internal sealed class ProcessStream : SequentialStream
 {
     // The end is reported right after the last output. If the connection broke, no report comes.
     private static readonly TimeSpan EndLimit = TimeSpan.FromSeconds(5);
@@ -24,20 +24,6 @@ internal sealed class ProcessStream : Stream
         _process = process;
         _judge = judge;
         _errors = DrainAsync(process.Error);
-    }
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
     }
 
     public override void Flush() => _process.Input.Flush();
@@ -77,10 +63,6 @@ internal sealed class ProcessStream : Stream
         await _process.Input.WriteAsync(buffer, cancellationToken).ConfigureAwait(false);
         await _process.Input.FlushAsync(cancellationToken).ConfigureAwait(false);
     }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     public override async ValueTask DisposeAsync()
     {

@@ -66,10 +66,6 @@ internal sealed class PackedRows
             return ValueTask.CompletedTask;
         }
 
-        public override void Flush()
-        {
-        }
-
         protected override void Dispose(bool disposing)
         {
             if (disposing)
