@@ -24,5 +24,6 @@ internal static class OwnerFunctions
         .Replace("@refuse-functions@", Refusal, StringComparison.Ordinal)
         .Replace("@refuse-chunk-functions@", ChunkRefusal, StringComparison.Ordinal)
         .Replace("@invalidate-aggregates@", EmbeddedText.Read("invalidate-aggregates.sql"), StringComparison.Ordinal)
+        .Replace("@copy-crashes@", Hypertables.CopyCrashes, StringComparison.Ordinal)
         .Replace("@restricted-call@", EmbeddedText.Read("restricted-call.sql"), StringComparison.Ordinal);
 }

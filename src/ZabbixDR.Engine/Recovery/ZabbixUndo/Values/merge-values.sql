@@ -19,9 +19,8 @@ SELECT pg_temp.attempt(format('LOCK TABLE %s IN SHARE UPDATE EXCLUSIVE MODE', :'
 SELECT clock_timestamp() AS began, pg_temp.attempt(:'there' || ' LIMIT 1') = 0 AS is_free \gset
 \endif
 
--- Where no value can be there already, the rows go straight into their table. With pgaudit loaded, a COPY into a
--- hypertable crashes the server (TimescaleDB's issue 7667), and an INSERT does not.
-SELECT :'is_free' AND NOT (:is_hypertable AND current_setting('pgaudit.log', TRUE) IS NOT NULL) AS is_free \gset
+-- Where no value can be there already, the rows go straight into their table.
+SELECT :'is_free' AND NOT (:is_hypertable AND @copy-crashes@) AS is_free \gset
 SELECT CASE WHEN :'is_free' AND :writes THEN :'quoted' ELSE 'pg_temp.slice' END AS target \gset
 COPY :target FROM STDIN;
 @rows@\.

@@ -1,9 +1,8 @@
 -- Carries one slice in one transaction. Where no value can be there already, the rows go straight into their table.
 -- The others are compared one by one, so the table needs no primary key.
 -- Variables of psql: slice, its number; done, the part of all values that the earlier slices have.
--- With pgaudit loaded, a COPY into a hypertable crashes the server (TimescaleDB's issue 7667), and an INSERT does not.
 SELECT name, name AS guarded, hour, hour AS first, hour + 3600::bigint AS next, bytes,
-    is_free AND NOT (is_hypertable AND current_setting('pgaudit.log', TRUE) IS NOT NULL) AS is_free
+    is_free AND NOT (is_hypertable AND @copy-crashes@) AS is_free
 FROM slices JOIN value_tables USING (name) WHERE number = :slice \gset
 SELECT format('progress|%s|Carrying %s of %sZ, %s values so far',
     :done, :'name', to_timestamp(:first)::timestamp, (SELECT coalesce(sum(rows), 0) FROM written));
