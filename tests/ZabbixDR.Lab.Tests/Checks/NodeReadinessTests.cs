@@ -134,7 +134,7 @@ public sealed class NodeReadinessTests(LabFixture fixture)
             Test($"Test-DrNode pg-siteA -MinFreePercent {Math.Min(100, free + 2)}"), "pg-siteA", "node.room");
 
         Assert.Equal(CheckStatus.Fail, check.Status);
-        Assert.Matches($"{free - 1}|{free}|{free + 1} %", check.Finding);
+        Assert.Matches($@"/\S* ({free - 1}|{free}|{free + 1}) % ", check.Finding);
     }
 
     // By OpenSSH's client and the node's own clock, against that of the kernel that both share.

@@ -2,13 +2,12 @@ using ZabbixDR.Tests.Hosting;
 
 namespace ZabbixDR.Tests.Pipeline;
 
-/// <summary>The questions for the plans that a release has saved on the lab.</summary>
+/// <summary>The questions for the plans that the releases have saved on the lab.</summary>
 public sealed class QuestionTests
 {
     // An empty line above the question, and two lines of choices below it.
     private const int Rows = 24 - 3;
-    private static readonly string s_plans =
-        Path.Combine(ModuleSession.RepositoryRoot, "tests/Released/0.2.0-fe3f6fba/plans");
+    private static readonly string s_released = Path.Combine(ModuleSession.RepositoryRoot, "tests/Released");
 
     private static readonly string[] s_essentials = ["Does:", "Loses:", "Keeps:", "Downtime:", "Rollback:"];
 
@@ -16,9 +15,11 @@ public sealed class QuestionTests
     public void The_prompt_of_every_recovery_has_the_essentials_on_one_screen()
     {
         using var session = TestCmdlets.Open();
-        var plans = Directory.GetFiles(s_plans);
+        var plans = Directory.GetDirectories(s_released).SelectMany(one => Directory.GetFiles($"{one}/plans", "*.json"))
+            .ToList();
 
-        Assert.NotEmpty(plans);
+        Assert.Contains(plans, plan => Path.GetFileName(plan) == "PointInTime-Single.json");
+        Assert.Contains(plans, plan => Path.GetFileName(plan) == "ClusterRestore-Single.json");
         Assert.All(plans, plan =>
         {
             var lines = session.Run("param($p) Format-TestQuestion $p", plan).Require().As<string>();
@@ -38,7 +39,7 @@ public sealed class QuestionTests
 
         var lines = session.Run(
             "param($p, $changes) Format-TestQuestion $p -Reverts $changes",
-            Path.Combine(s_plans, "PointInTime-KeepHistory.json"),
+            Path.Combine(s_released, "0.2.0-fe3f6fba/plans/PointInTime-KeepHistory.json"),
             changes).Require().As<string>();
 
         Assert.Equal(Rows, lines.Count);

@@ -36,69 +36,13 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
         await planted.WereNotRunAsync();
         await Lab.WaitHealthyAsync();
         await ServiceWasDownBrieflyAsync(service, result);
-        Assert.Equal(
-            Lab.Plan.Generation.IsReference ? "not checked: the database has no checksums" : "correct in the backup",
-            result.Checks["page checksums"]);
-
-        // A script gets the facts of the question, and all of them could be read in spite of the planted functions.
-        Assert.Equal([$"public.{Table}"], result.Findings.Single(finding => finding.Id == "tables.back").Names);
-        Assert.DoesNotContain(result.Findings, finding => finding.Id is "unread" or "ids" or "schema");
-        Assert.DoesNotContain(run.Warnings, text => text.Contains("comes back") || text.Contains("housekeeper"));
-
-        // The last row that was committed by then is there, and the next one is not: PostgreSQL's own words
-        // tell the times of both.
-        var rows = (await Lab.QueryAsync(Leader, "zabbix", $"SELECT n || '|' || at FROM {Table} ORDER BY n"))
-            .Split('\n');
-        Assert.Equal(
-            Enumerable.Range(1, rows.Length),
-            rows.Select(row => int.Parse(row.Split('|')[0], CultureInfo.InvariantCulture)));
-        Assert.InRange(rows.Length, inserted - 1, inserted);
-        Assert.InRange(result.ReachedTime!.Value, target.AddSeconds(-30), target);
-        Assert.Matches("^before commit of transaction [0-9]+, time ", result.Stop);
-        Assert.True(DateTimeOffset.Parse(result.Stop.Split(", time ")[1], CultureInfo.InvariantCulture) > target);
-
-        // Under Patroni as before, on a timeline of its own.
-        Assert.Equal(
-            identifier, await Lab.QueryAsync(Leader, "zabbix", "SELECT system_identifier FROM pg_control_system()"));
-        Assert.Equal((Leader, configuration), (await Lab.LeaderAsync(), await ConfigurationAsync()));
-        Assert.Equal((Leader, await TimelineAsync()), (result.Node, result.Timeline));
-        Assert.True(result.Timeline > timeline);
-        Assert.Equal(
-            "1",
-            await Lab.QueryAsync(
-                Leader, "zabbix", "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'"));
-        Assert.True(result.Lost > TimeSpan.Zero);
-
-        // No setting of the recovery stays, and the new history begins where the standby's does.
-        var data = Lab.HostPaths.PostgresData;
-        var settings = await Lab.ExecCheckedAsync(Leader, "cat", $"{data}/postgresql.auto.conf");
-        Assert.DoesNotMatch("(?m)^(recovery_|restore_command)", settings.Output);
-        var history = await Lab.ExecCheckedAsync(Leader, "cat", $"{data}/pg_wal/{result.Timeline:X8}.history");
-        Assert.StartsWith("1\t", history.Output, StringComparison.Ordinal);
-
-        // A new full backup, with nothing expired, and an archive that goes on.
-        var sets = await new LabPgBackRest(Lab).LabelsAsync(Leader);
-        Assert.Equal((result.Backup, true), (sets[^1], sets.Contains(result.Set)));
-        Fixture.Session
-            .Run("Test-PgBackRestStanza | Where-Object { -not $_.IsChecked } | ForEach-Object { throw $_.Reason }")
-            .Require();
-
-        // Services log in with today's password.
-        var host = Lab.Plan.Generation.IsReference ? "127.0.0.1" : $"{Lab.Plan.Host(Leader).Address}";
-        await Lab.ExecCheckedAsync(
-            Leader, "psql", $"host={host} dbname=zabbix user={Login} password='of now'", "-c", "SELECT 1");
-
-        // What was in use is kept until somebody removes it, nobody is kept off, and nothing else is left.
-        await Lab.ExecCheckedAsync(Leader, "test", "-e", $"{result.KeptData}/global/pg_control");
-        await LeftNothingAsync();
-        var kept = Assert.Single(Fixture.Session.Run("Get-PgKeptData").Require().As<PgKeptData>());
-        Assert.Equal(
-            (Leader, result.KeptData, result.Run.Id, DrRunStatus.Succeeded, null),
-            (kept.Node, kept.Path, kept.Run, kept.RunStatus, kept.Needed));
-        Assert.NotNull(result.History);
-        Assert.True(kept.Size > 10 << 20, $"its size is {kept.Size}");
-        Fixture.Session.Run("Get-PgKeptData | Remove-PgKeptData -Confirm:$false").Require();
-        Assert.Empty(Fixture.Session.Run("Get-PgKeptData").Require().Output);
+        FactsOfThePromptAreInTheResult(result, run.Warnings);
+        await LastRowBeforeTheTargetIsTheLastOneAsync(result, target, inserted);
+        await ClusterIsAsBeforeOnANewTimelineAsync(result, identifier, configuration, timeline);
+        await NoSettingOfTheRecoveryStaysAsync(result);
+        await NewTimelineIsBackedUpAndArchivedAsync(result);
+        await ServicesLogInWithTodaysPasswordAsync();
+        await OnlyTheOldDataIsKeptUntilItIsRemovedAsync(result);
     }
 
     [Fact]
@@ -318,6 +262,89 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
         var steps = result.Run.Steps.Select(step => $"{step.Step} {step.Elapsed?.TotalSeconds:0.0}");
         output.WriteLine($"No row for {rows.Outage.TotalSeconds:0.0} s. {string.Join(", ", steps)}");
         Assert.True(rows.Outage < s_mostOutage, $"no row was confirmed for {rows.Outage}");
+    }
+
+    private void FactsOfThePromptAreInTheResult(PgPointInTimeRestore result, IEnumerable<string> warnings)
+    {
+        Assert.Equal(
+            Lab.Plan.Generation.IsReference ? "not checked: the database has no checksums" : "correct in the backup",
+            result.Checks["page checksums"]);
+
+        // All of them could be read in spite of the planted functions.
+        Assert.Equal([$"public.{Table}"], result.Findings.Single(finding => finding.Id == "tables.back").Names);
+        Assert.DoesNotContain(result.Findings, finding => finding.Id is "unread" or "ids" or "schema");
+        Assert.DoesNotContain(warnings, text => text.Contains("comes back") || text.Contains("housekeeper"));
+    }
+
+    private async Task LastRowBeforeTheTargetIsTheLastOneAsync(
+        PgPointInTimeRestore result, DateTimeOffset target, int inserted)
+    {
+        // PostgreSQL's own words tell the times of that row and of the next one.
+        var rows = (await Lab.QueryAsync(Leader, "zabbix", $"SELECT n || '|' || at FROM {Table} ORDER BY n"))
+            .Split('\n');
+        Assert.Equal(
+            Enumerable.Range(1, rows.Length),
+            rows.Select(row => int.Parse(row.Split('|')[0], CultureInfo.InvariantCulture)));
+        Assert.InRange(rows.Length, inserted - 1, inserted);
+        Assert.InRange(result.ReachedTime!.Value, target.AddSeconds(-30), target);
+        Assert.Matches("^before commit of transaction [0-9]+, time ", result.Stop);
+        Assert.True(DateTimeOffset.Parse(result.Stop.Split(", time ")[1], CultureInfo.InvariantCulture) > target);
+    }
+
+    private async Task ClusterIsAsBeforeOnANewTimelineAsync(
+        PgPointInTimeRestore result, string identifier, string configuration, int timeline)
+    {
+        Assert.Equal(
+            identifier, await Lab.QueryAsync(Leader, "zabbix", "SELECT system_identifier FROM pg_control_system()"));
+        Assert.Equal((Leader, configuration), (await Lab.LeaderAsync(), await ConfigurationAsync()));
+        Assert.Equal((Leader, await TimelineAsync()), (result.Node, result.Timeline));
+        Assert.True(result.Timeline > timeline);
+        Assert.Equal(
+            "1",
+            await Lab.QueryAsync(
+                Leader, "zabbix", "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'"));
+        Assert.True(result.Lost > TimeSpan.Zero);
+    }
+
+    private async Task NoSettingOfTheRecoveryStaysAsync(PgPointInTimeRestore result)
+    {
+        var data = Lab.HostPaths.PostgresData;
+        var settings = await Lab.ExecCheckedAsync(Leader, "cat", $"{data}/postgresql.auto.conf");
+        Assert.DoesNotMatch("(?m)^(recovery_|restore_command)", settings.Output);
+
+        // The new history begins where the standby's does.
+        var history = await Lab.ExecCheckedAsync(Leader, "cat", $"{data}/pg_wal/{result.Timeline:X8}.history");
+        Assert.StartsWith("1\t", history.Output, StringComparison.Ordinal);
+    }
+
+    private async Task NewTimelineIsBackedUpAndArchivedAsync(PgPointInTimeRestore result)
+    {
+        var sets = await new LabPgBackRest(Lab).LabelsAsync(Leader);
+        Assert.Equal((result.Backup, true), (sets[^1], sets.Contains(result.Set)));
+        Fixture.Session
+            .Run("Test-PgBackRestStanza | Where-Object { -not $_.IsChecked } | ForEach-Object { throw $_.Reason }")
+            .Require();
+    }
+
+    private async Task ServicesLogInWithTodaysPasswordAsync()
+    {
+        var host = Lab.Plan.Generation.IsReference ? "127.0.0.1" : $"{Lab.Plan.Host(Leader).Address}";
+        await Lab.ExecCheckedAsync(
+            Leader, "psql", $"host={host} dbname=zabbix user={Login} password='of now'", "-c", "SELECT 1");
+    }
+
+    private async Task OnlyTheOldDataIsKeptUntilItIsRemovedAsync(PgPointInTimeRestore result)
+    {
+        await Lab.ExecCheckedAsync(Leader, "test", "-e", $"{result.KeptData}/global/pg_control");
+        await LeftNothingAsync();
+        var kept = Assert.Single(Fixture.Session.Run("Get-PgKeptData").Require().As<PgKeptData>());
+        Assert.Equal(
+            (Leader, result.KeptData, result.Run.Id, DrRunStatus.Succeeded, null),
+            (kept.Node, kept.Path, kept.Run, kept.RunStatus, kept.Needed));
+        Assert.NotNull(result.History);
+        Assert.True(kept.Size > 10 << 20, $"its size is {kept.Size}");
+        Fixture.Session.Run("Get-PgKeptData | Remove-PgKeptData -Confirm:$false").Require();
+        Assert.Empty(Fixture.Session.Run("Get-PgKeptData").Require().Output);
     }
 
     private async Task MissingFenceStopsTheRunAsync()
