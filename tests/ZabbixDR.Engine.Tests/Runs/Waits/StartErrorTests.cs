@@ -12,6 +12,8 @@ public sealed class StartErrorTests
     private const string End = "LOG:  database system is shut down";
     private const string Stop = "LOG:  received fast shutdown request";
     private const string ArchiverFailed = "LOG:  archive command failed with exit code 104";
+    private const string ImmediateStop = "LOG:  received immediate shutdown request";
+    private const string ArchiverEnded = "FATAL:  archive command was terminated by signal 3: Quit";
     private const string Status = "FATAL:  could not access status of transaction 725";
     private const string Detail = "DETAIL:  Could not open file \"pg_xact/0000\": ";
     private const string NoCheckpoint = "PANIC:  could not locate a valid checkpoint record";
@@ -62,6 +64,7 @@ public sealed class StartErrorTests
     [Theory]
     [InlineData(null, Stop, End)]
     [InlineData(null, "LOG:  received smart shutdown request", ArchiverFailed, End)]
+    [InlineData(null, ImmediateStop, ArchiverEnded, "DETAIL:  The failed archive command was: pgbackrest", End)]
     [InlineData("DataDamaged", "FATAL:  invalid page in block 5 of relation base/5/1259", Stop, End)]
     [InlineData("DiskFull")]
     [InlineData("DiskFull", "PANIC:  could not write to file \"pg_wal/xlogtemp.9\": No space left on device", End)]
@@ -76,6 +79,11 @@ public sealed class StartErrorTests
 
         Assert.Equal(kind, ErrorIn([Start, .. archiver, .. later])?.Kind.ToString());
     }
+
+    // The lines of version 15 after pg_ctl stop -m immediate, while archive_command runs.
+    [Fact]
+    public void The_archive_command_that_an_immediate_stop_ends_is_no_cause() =>
+        Assert.Null(ErrorIn([Start, ImmediateStop, ArchiverEnded, End]));
 
     [Fact]
     public void A_program_that_has_run_since_is_not_called_missing() => Assert.Contains(

@@ -3,6 +3,9 @@ namespace ZabbixDR.Engine.Runs.Waits.Logs;
 /// <summary>PostgreSQL appends to its log at each start. The error of an earlier one may be cured by now.</summary>
 internal static partial class PostgresStarts
 {
+    // An immediate shutdown terminates the command that is running (shell_archive.c).
+    private const string ArchiveCommandEnded = "archive command (failed|was terminated)";
+
     /// <summary>The log without the fatal errors of earlier starts, and the archiver's before a shutdown.</summary>
     /// <param name="log">The records, oldest first.</param>
     /// <param name="isRestarting">Whether it is started again and again, and the last start may yet fail.</param>
@@ -28,10 +31,10 @@ internal static partial class PostgresStarts
     [GeneratedRegex(@"LOG:  (\w{5}: )?received (smart|fast|immediate) shutdown request")]
     private static partial Regex ShutdownRequest();
 
-    [GeneratedRegex("archive command failed")]
+    [GeneratedRegex(ArchiveCommandEnded)]
     private static partial Regex ArchiverFailure();
 
-    [GeneratedRegex(@"archive command failed|ERROR: \[\d+\]|\[\w+Error\]|pgbackrest: (command )?not found")]
+    [GeneratedRegex(ArchiveCommandEnded + @"|ERROR: \[\d+\]|\[\w+Error\]|pgbackrest: (command )?not found")]
     private static partial Regex OfArchiver();
 
     // A server also logs the clients that it refuses or ends. Patroni quotes those errors after "failed: ".
