@@ -304,7 +304,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
 
     /// <summary>Prints the manifest of a set, which has its passphrase.</summary>
     public ObservingCommand ReadManifest(int repository, string label) =>
-        Query(null, [.. OnFiles(repository).Skip(1), "repo-get", $"backup/{Stanza}/{label}/backup.manifest"]);
+        Query(null, [.. FileOptions(repository), "repo-get", $"backup/{Stanza}/{label}/backup.manifest"]);
 
     /// <summary>Prints only the lines of that manifest that have a text; none if it cannot be read.</summary>
     public ObservingCommand SearchManifest(int repository, string label, string text) => new(
@@ -411,8 +411,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     /// The program and first arguments for a command on the files of a repository. Further options, the command and a
     /// path must follow.
     /// </summary>
-    public IReadOnlyList<string> OnFiles(int repository) =>
-        [Program, .. Config, $"--stanza={Stanza}", .. Quiet, .. Repository(repository)];
+    public IReadOnlyList<string> OnFiles(int repository) => [Program, .. Config, .. FileOptions(repository)];
 
     /// <summary>
     /// Reads every file of a repository and compares its checksum. It takes no lock and, with these options, writes no
@@ -469,6 +468,8 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     // The commands on files work without a stanza. But then they miss the options of its section, and a TLS server that
     // grants only this stanza refuses them.
     private string[] Files(int? repository) => [$"--stanza={Stanza}", .. Repository(repository)];
+
+    private string[] FileOptions(int repository) => [$"--stanza={Stanza}", .. Quiet, .. Repository(repository)];
 
     private string[] Expiry(ExpireRequest request) =>
     [

@@ -113,6 +113,12 @@ public sealed class PgBackRestCommandsTests
             string.Join(' ', s_restores.PrefetchWords(2, "/run", "/data", "/lock")));
     }
 
+    // pgBackRest refuses an option that is given twice.
+    [Fact]
+    public void A_manifest_is_read_with_the_configuration_file_named_once() => Assert.Single(
+        new PgBackRestCommands("zabbix-cluster", "postgres", "/etc/own.conf").ReadManifest(1, "label").Arguments,
+        "--config=/etc/own.conf");
+
     [Fact]
     public void A_backup_after_which_nothing_is_to_expire_says_so() =>
         Assert.Contains(
