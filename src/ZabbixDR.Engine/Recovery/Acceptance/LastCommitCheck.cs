@@ -15,7 +15,7 @@ internal sealed record LastCommitCheck(WalArchive? Archive, int Timeline)
     private const int MostSegments = 64;
     private const int NameWithChecksum = WalSegment.NameLength + 41;
 
-    private static readonly string s_script = NodeScript.Read("find-last-commit.sh");
+    private static readonly string s_script = WalFormat.Function + NodeScript.Read("find-last-commit.sh");
 
     /// <summary>Whether the user has named the timeline, and so given up the saved WAL of any other.</summary>
     public bool IsNamed { get; init; }

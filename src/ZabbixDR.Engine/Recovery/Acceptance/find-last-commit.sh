@@ -50,6 +50,9 @@ for stored; do
     # archive-get does not compare the content with the checksum in the name.
     sum=$(sha1sum <"$work/$name")
     [ "${sum%% *}" = "${stored#*-}" ] || echo "unread $name its content differs from what was archived"
+    if is_newer_wal "$(od -An -N2 -tu2 -- "$work/$name")"; then
+        echo "unread $name its format is newer than ZabbixDR knows" && break
+    fi
     found=$(last_commit "$work" "$name" "$next")
     if [ -n "$found" ]; then echo "archived $found" && break; fi
     [ -z "$next" ] || rm -- "$work/$next"

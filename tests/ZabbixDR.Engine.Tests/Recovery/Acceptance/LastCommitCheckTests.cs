@@ -48,6 +48,22 @@ public sealed class LastCommitCheckTests
         Assert.Equal(["2-4", "2-3", "1-2", "1-1"], searched.Select(name => $"{name[7]}-{name[23]}"));
     }
 
+    [Fact]
+    public void WAL_of_a_newer_PostgreSQL_proves_nothing()
+    {
+        using var programs = new StandInPrograms();
+        programs.Add("pg_waldump", ":");
+        programs.Add("sha1sum", $"echo {new string('a', 40)}");
+        var fetch = programs.Add("fetch", """printf '\043\321' >"$2" """);
+        var script = Check(4).Command(new("run", "/bin", "/data", null, null!) { Options = [] }, [fetch]);
+        (script[4], script[5]) = (programs.Folder, programs.Folder);
+
+        var missed = Check(4).Evaluate(programs.Run(script).Output.Split('\n'), s_replay);
+
+        Assert.False(missed?.IsProven);
+        Assert.Contains("its format is newer than ZabbixDR knows", $"{missed}");
+    }
+
     // Timeline 2 leaves timeline 1 in segment 3, and timeline 1 goes on to segment 9.
     private static LastCommitCheck Check(int last)
     {

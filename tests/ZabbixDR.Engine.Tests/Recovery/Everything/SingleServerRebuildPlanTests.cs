@@ -83,6 +83,23 @@ public sealed class SingleServerRebuildPlanTests
         Assert.Equal(isReplayed ? "/data/pg_wal" : null, data.FindWal(path, isOnlyServer: true));
     }
 
+    // The step that would save it then refuses the plan.
+    [Theory]
+    [InlineData(true, "/data/pg_wal")]
+    [InlineData(false, null)]
+    public void WAL_of_a_newer_PostgreSQL_counts_unless_the_control_file_names_another_database(
+        bool isOwn, string? folder)
+    {
+        var database = isOwn ? OnDebian.Path.Set.SystemIdentifier : "42";
+        string[] words = ["own-wal"];
+        var data = new SurvivingData("/data", words.ToLookup(word => word, _ => "1 unknown"))
+        {
+            Control = new("in production", 1, default, 0, default, 1 << 24) { SystemIdentifier = database },
+        };
+
+        Assert.Equal(folder, data.FindWal(OnDebian.Path, isOnlyServer: true));
+    }
+
     [Theory]
     [InlineData(1, true)]
     [InlineData(-1, false)]

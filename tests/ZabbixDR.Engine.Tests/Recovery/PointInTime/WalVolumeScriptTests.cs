@@ -81,6 +81,20 @@ public sealed class WalVolumeScriptTests : IDisposable
     }
 
     [Fact]
+    public async Task Nothing_is_concluded_from_the_header_of_a_newer_PostgreSQL()
+    {
+        foreach (var name in new[] { Name(3), Name(4) })
+        {
+            await using var segment = File.OpenWrite($"{Volume}/{name}");
+            segment.Write([0x23, 0xD1]);
+        }
+
+        Assert.Contains("\nvolume-wal 10 unknown\n", await RunAsync(0, "inspect-data.sh", Old, ""));
+        await RunAsync(0, "unlink-wal.sh", Old, "", "");
+        Assert.Equal("1 2 3 4 archive_status/1.done", Wal(Old));
+    }
+
+    [Fact]
     public async Task WAL_that_has_outlived_its_data_is_kept_also_when_the_step_is_repeated()
     {
         File.Delete($"{Old}/pg_wal");

@@ -116,11 +116,15 @@ internal sealed record SurvivingData(string Data, ILookup<string, string> Found)
         // The data of a rebuild that has failed is on a later timeline, or still in recovery. And the control file may
         // be the very damage.
         var own = string.Create(CultureInfo.InvariantCulture, $"{path.Timeline} {path.Set.SystemIdentifier}");
+
+        // The WAL of a newer PostgreSQL may be ours. It counts, so that SaveWal refuses the plan instead of losing it.
+        var unknown = string.Create(CultureInfo.InvariantCulture, $"{path.Timeline} unknown");
+        var mayBeOwn = Control is null || Control.SystemIdentifier == path.Set.SystemIdentifier;
         return this switch
         {
             _ when path.Conflict is not null || !(Control?.IsOfPrimary ?? isOnlyServer) => null,
-            _ when Found["own-wal"].Contains(own) => $"{Data}/pg_wal",
-            _ => Found["volume-wal"].Contains(own) ? OccupiedVolume : null,
+            _ when Found["own-wal"].Any(wal => wal == own || (wal == unknown && mayBeOwn)) => $"{Data}/pg_wal",
+            _ => Found["volume-wal"].Any(wal => wal == own || wal == unknown) ? OccupiedVolume : null,
         };
     }
 

@@ -5,7 +5,8 @@
 #   unlogged FILE                       an unlogged table that has pages
 #   link TARGET                         its pg_wal is a link
 #   volume PATH, occupied BYTES         the folder that pg_wal is to be linked to, and the size of its WAL
-#   own-wal, volume-wal TIMELINE SYSID  the newest segment in the data directory, and in that folder
+#   own-wal, volume-wal TIMELINE SYSID  the newest segment in the data directory, and in that folder; in the WAL of a
+#                                       newer PostgreSQL, SYSID is "unknown"
 #   foreign UID PATH                    a tree that belongs to another account
 #   unmounted PATH                      a line of fstab for these folders that is not in effect
 set +e
@@ -26,6 +27,7 @@ newest() {
     for name in $(find "$2/" -maxdepth 1 -name '????????????????????????' -printf '%f\n' 2>/dev/null | sort -r); do
         case $name in *[!0-9A-F]*) continue ;; esac
         database=$(od -An -j24 -N8 -tu8 -- "$2/$name" 2>/dev/null | tr -d ' ')
+        if is_newer_wal "$(od -An -N2 -tu2 -- "$2/$name" 2>/dev/null)"; then database=unknown; fi
         if [ "${database:-0}" != 0 ]; then echo "$1 $((0x${name%????????????????})) $database" && return; fi
     done
 }

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.PgBackRest.Restore;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
@@ -15,7 +16,7 @@ internal sealed record WalVolume(string Link, string Path, long Size)
     /// <summary>Why the folder cannot take the WAL; null if it can.</summary>
     public DrException? Obstacle { get; init; }
 
-    public static string Functions { get; } = NodeScript.Read("wal-volume.sh") + "\n";
+    public static string Functions { get; } = WalFormat.Function + NodeScript.Read("wal-volume.sh") + "\n";
 
     /// <summary>A script that uses the functions of wal-volume.sh.</summary>
     public static string Script(string name) => Functions + NodeScript.Read(name);

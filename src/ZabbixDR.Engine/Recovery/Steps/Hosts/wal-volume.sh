@@ -11,16 +11,18 @@ wal_in() { (cd -- "$1" 2>/dev/null && printf '%s\n' *) |
     grep -xE '[0-9A-F]{8}[0-9A-F.]*(history|partial|backup)?|archive_status|summaries|xlogtemp[.][0-9]+' || :; }
 
 # Leaves out recycled segments, which can take gigabytes. They have a future name, and an earlier position in their
-# first page (xlp_pageaddr). A segment with a damaged header may have commits, so it counts as written.
+# first page (xlp_pageaddr). A segment with a damaged or unknown header may have commits, so it counts as written.
 written_in() {
-    local name status size='' address
+    local name status size='' magic address
     for name in $(wal_in "$1"); do
         status=$1/archive_status/$name
         if [ ${#name} = 24 ] && [ ! -e "$status.done" ] && [ ! -e "$status.ready" ]; then
             size=${size:-$(stat -c %s -- "$1/$name" 2>/dev/null)} || continue
-            address=$(od -An -j8 -N8 -td8 -- "$1/$name" 2>/dev/null) || :
+            read -r magic address <<END
+$(od -An -N16 -td8 -- "$1/$name" 2>/dev/null)
+END
             set -- "$1" "${name#????????}" $((${address:-0}))
-            if [ "$3" -gt 0 ] && [ $(($3 % size)) = 0 ] &&
+            if ! is_newer_wal "$magic" && [ "$3" -gt 0 ] && [ $(($3 % size)) = 0 ] &&
                 [ "$3" -lt $((0x${2%????????} * 4294967296 + 0x${2#????????} * size)) ]; then continue; fi
         fi
         echo "$name"
