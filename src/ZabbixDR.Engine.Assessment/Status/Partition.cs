@@ -37,8 +37,7 @@ internal sealed class Partition(DeploymentState state, ReadinessEvidence evidenc
 
     private TimeSpan LoopWait => Patroni.LoopWait!.Value;
 
-    // The leader's lock expires after the ttl, and a member looks once in loop_wait.
-    private TimeSpan FailoverTime => Patroni.Ttl!.Value + LoopWait;
+    private TimeSpan FailoverTime => PromotionRules.TimeToRace(Patroni.Ttl!.Value, LoopWait, state.Keys);
 
     private List<ServerReading> Standbys =>
         [.. state.Servers.Where(server => server != Primary && isLeft(server.Name) && state.Answers(server.Name))];

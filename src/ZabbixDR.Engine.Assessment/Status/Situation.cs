@@ -77,8 +77,10 @@ internal class Situation
 
     /// <summary>When Patroni should have promoted a standby by itself; null if no write is known.</summary>
     public DateTimeOffset? FailoverDue =>
-        State.At - ReportAge(_ => true) + (State.Patroni?.Ttl ?? TimeSpan.FromSeconds(30))
-        + (State.Patroni?.LoopWait ?? TimeSpan.FromSeconds(10)) + s_grace;
+        State.At - ReportAge(_ => true) + s_grace + PromotionRules.TimeToRace(
+            State.Patroni?.Ttl ?? TimeSpan.FromSeconds(30),
+            State.Patroni?.LoopWait ?? TimeSpan.FromSeconds(10),
+            State.Keys);
 
     /// <summary>Whether a server whose Patroni does not answer still has the leader lock.</summary>
     public bool IsLeaderSilent =>

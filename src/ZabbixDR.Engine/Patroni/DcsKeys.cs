@@ -24,6 +24,9 @@ internal sealed record DcsKeys
     /// <summary>The WAL position that the leader wrote last, once in each of its loops.</summary>
     public long? LeaderPosition { get; init; }
 
+    /// <summary>The site of the last leader, in Patroni's own setting site.</summary>
+    public string? LeaderSite { get; init; }
+
     /// <summary>The timeline after the last line of the history.</summary>
     public int? Timeline { get; init; }
 
@@ -38,6 +41,9 @@ internal sealed record DcsKeys
 
     /// <summary>The member that has the lock, or that had it last.</summary>
     public string? LastLeader => Leader ?? Sync?.Leader;
+
+    /// <summary>A member's site, in Patroni's own setting site.</summary>
+    public string? SiteOf(string member) => Members.FirstOrDefault(one => one.Name == member)?.Site;
 
     /// <summary>The folder of a cluster's keys.</summary>
     public static string Folder(PatroniSettings settings) => PatroniFolder.Of(settings);
@@ -58,6 +64,7 @@ internal sealed record DcsKeys
             ? [.. members.EnumerateObject().Select(member => member.Name)]
             : [],
         LeaderPosition = PatroniWords.Number(Part(Json(values, "status"), "optime")),
+        LeaderSite = Part(Json(values, "status"), "current_site"),
         Timeline = (int?)PatroniWords.Number(LastLine(Json(values, "history")).FirstOrDefault()) + 1,
         SystemIdentifier = values.GetValueOrDefault("initialize") is { Length: > 0 } database ? database : null,
         Candidate = Part(Json(values, "failover"), "member"),

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Observation.Storage;
+using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.Recovery.EtcdQuorum;
 using ZabbixDR.Engine.Recovery.Everything;
 using ZabbixDR.Engine.Recovery.Failover;
@@ -149,14 +150,15 @@ public static class ReadObjectives
             return Estimate.Unknown($"Patroni would not promote {candidate.Next} now: {obstacle.Reason}.");
         }
 
-        var wait = $"Patroni may wait for ttl + loop_wait, {Ages.Text(ttl + loop)}.";
+        var race = PromotionRules.TimeToRace(ttl, loop, facts.State.Keys);
+        var wait = $"Patroni may wait for ttl + {(race > ttl + loop ? "2 * " : "")}loop_wait, {Ages.Text(race)}.";
         var last = facts.Runs.FirstOrDefault(run => run.HasSucceeded && OutageOf(run) is not null);
         return last is not null && OutageOf(last) is { } promotion
             ? Estimate.Measured(
-                ttl + loop + promotion,
+                race + promotion,
                 $"{wait} Changing the primary took {promotion.TotalSeconds:0.0} s in run {last.Plan.Id}.")
             : Estimate.AtLeast(
-                ttl + loop, $"{wait} The promotion comes after that. Invoke-DrSwitchback would measure it.");
+                race, $"{wait} The promotion comes after that. Invoke-DrSwitchback would measure it.");
     }
 
     // A switchback stops the old primary too, so the promotion alone takes no longer.

@@ -4,7 +4,7 @@ namespace ZabbixDR.Engine.Patroni.Promotion;
 
 /// <summary>
 /// Whether Patroni would promote a member once the leader lock is free. Each rule names its function in patroni/ha.py,
-/// 3.0 to 4.1. A pre_promote script can refuse too: a prediction says so, since nobody knows its answer.
+/// 3.0 to 5.0. A pre_promote script can refuse too: a prediction says so, since nobody knows its answer.
 /// </summary>
 /// <param name="keys">Its keys in the DCS; null if they cannot be read.</param>
 /// <param name="left">The members that are left and reach each other.</param>
@@ -14,6 +14,16 @@ internal sealed class PromotionRules(PatroniCluster cluster, DcsKeys? keys, IRea
 
     // sync_mode_is_active.
     private PatroniSync? Sync => cluster.SynchronousMode == PatroniSynchronousMode.Off ? null : keys?.Sync;
+
+    /// <summary>
+    /// The longest time from the loss of the leader to the race. Its lock expires after the ttl, and a member looks
+    /// once in loop_wait. With primary_race_backoff, it then waits one more loop for WAL (process_unhealthy_cluster).
+    /// </summary>
+    public static TimeSpan TimeToRace(TimeSpan ttl, TimeSpan loopWait, DcsKeys? keys)
+    {
+        var backoff = PatroniJson.Object(keys?.Configuration ?? "{}")?["primary_race_backoff"]?.ToString();
+        return ttl + (loopWait * (PatroniWords.Number(backoff) > 0 ? 2 : 1));
+    }
 
     /// <summary>Whether a member's PostgreSQL runs.</summary>
     public static bool IsRunning(PatroniMember member) => member.IsAnswering
@@ -164,5 +174,10 @@ internal sealed class PromotionRules(PatroniCluster cluster, DcsKeys? keys, IRea
     // In synchronous mode only those count that /sync names, and the former leader does not.
     private bool Precedes(PatroniMember one, PatroniMember other) =>
         (Sync is null || Sync.Standbys.Contains(one.Name, StringComparer.OrdinalIgnoreCase))
-        && (PositionOf(one), one.FailoverPriority).CompareTo((PositionOf(other), other.FailoverPriority)) > 0;
+        && Rank(one).CompareTo(Rank(other)) > 0;
+
+    private (long Position, bool IsAtLeaderSite, long Priority) Rank(PatroniMember member) => (
+        PositionOf(member),
+        keys?.LeaderSite is [_, ..] site && keys.SiteOf(member.Name) == site,
+        member.FailoverPriority);
 }

@@ -26,5 +26,5 @@ internal sealed class SynchronousSettings(DcsKeys? keys)
             _ => true,
         };
 
-    private string? SiteOf(string member) => keys?.Members.FirstOrDefault(one => one.Name == member)?.Site;
+    private string? SiteOf(string member) => keys?.SiteOf(member);
 }

@@ -59,8 +59,41 @@ public sealed class PromotionRulesTests
         Assert.Equal(isPreferred, obstacles.Any(obstacle => obstacle.Kind == ObstacleKind.Rival));
     }
 
+    [Theory]
+    [InlineData("north", 900, 9, false)]
+    [InlineData("south", 900, 1, true)]
+    [InlineData("south", 901, 1, true)]
+    [InlineData("south", 899, 9, false)]
+    [InlineData("east", 900, 9, true)]
+    [InlineData("east", 900, 1, false)]
+    public void At_the_same_position_the_site_of_the_leader_counts_before_the_priority(
+        string site, long position, int priority, bool isPreferred)
+    {
+        var keys = DcsKeys.Parse(new Dictionary<string, string>
+        {
+            ["status"] = $$"""{"optime":900,"current_site":"{{site}}"}""",
+            ["members/pg-n"] = """{"site":"north"}""",
+            ["members/pg-s"] = """{"site":"south"}""",
+        });
+        var north = s_primary with { Name = "pg-n", IsPrimary = false, Lsn = new PgLsn(900), FailoverPriority = 5 };
+        var south = north with { Name = "pg-s", Lsn = new PgLsn(position), FailoverPriority = priority };
+
+        Assert.Equal(isPreferred, Against(north, false, south, keys).Any(one => one.Kind == ObstacleKind.Rival));
+        Assert.Equal(!isPreferred, Against(south, false, north, keys).Any(one => one.Kind == ObstacleKind.Rival));
+    }
+
+    [Theory]
+    [InlineData("{}", 40)]
+    [InlineData("""{"primary_race_backoff":0}""", 40)]
+    [InlineData("""{"primary_race_backoff":300}""", 50)]
+    public void A_backoff_delays_the_race_by_one_loop_if_the_primary_is_gone(string configuration, int seconds) =>
+        Assert.Equal(
+            TimeSpan.FromSeconds(seconds),
+            PromotionRules.TimeToRace(
+                TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(10), new() { Configuration = configuration }));
+
     private static IReadOnlyList<PromotionObstacle> Against(
-        PatroniMember member, bool isPaused = false, PatroniMember? other = null)
+        PatroniMember member, bool isPaused = false, PatroniMember? other = null, DcsKeys? keys = null)
     {
         PatroniMember[] members = other is null ? [member] : [member, other];
         var cluster = new PatroniCluster
@@ -71,6 +104,6 @@ public sealed class PromotionRulesTests
             SynchronousMode = PatroniSynchronousMode.Off,
             ObservedAt = DateTimeOffset.UnixEpoch,
         };
-        return new PromotionRules(cluster, s_keys, members).Against(member);
+        return new PromotionRules(cluster, keys ?? s_keys, members).Against(member);
     }
 }
