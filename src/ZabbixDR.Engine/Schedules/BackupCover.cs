@@ -52,9 +52,10 @@ internal sealed class BackupCover(IReadOnlyList<BackupTimer> timers, IReadOnlyLi
     private static double Rate(IEnumerable<string?> times, IEnumerable<OldCronJob> jobs)
     {
         var calendars = times.OfType<string>().ToList();
-        return calendars.Sum(CronRate.OfCalendar) + jobs
-            .Where(job => !calendars.Exists(calendar => CronOverlap.Exists(job.Time, calendar)))
-            .Sum(job => CronRate.OfCron(job.Line > 0 ? job.Time : $"@{job.Path.Split('/')[^2].Split('.')[^1]}"));
+        return calendars.Sum(calendar => TimeFields.OfCalendar(calendar).PerWeek) + jobs
+            .Where(job => !calendars.Exists(calendar => TimeFields.Overlap(job.Time, calendar)))
+            .Select(job => job.Line > 0 ? job.Time : $"@{job.Path.Split('/')[^2].Split('.')[^1]}")
+            .Sum(time => TimeFields.OfCron(time).PerWeek);
     }
 
     // The days that a number of backups of a type, and of the larger ones, cover; null unless they become fewer.

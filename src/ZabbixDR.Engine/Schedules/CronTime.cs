@@ -6,10 +6,15 @@ namespace ZabbixDR.Engine.Schedules;
 /// </summary>
 internal sealed partial record CronTime
 {
-    private static readonly string[] s_days = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
+    private const string Day = "(Sun|Mon|Tue|Wed|Thu|Fri|Sat)";
     private readonly IReadOnlyList<int> _days;
 
-    private CronTime(IReadOnlyList<int> days, int? hour, int minute) => (_days, Hour, Minute) = (days, hour, minute);
+    private CronTime(TimeFields time)
+    {
+        _days = [.. time.Weekdays.Distinct().Order()];
+        Hour = time.Hours.ToList() is [var hour] ? hour : null;
+        Minute = time.Minutes.Single();
+    }
 
     /// <summary>The days.</summary>
     public IEnumerable<DayOfWeek> Weekdays => _days.Select(day => (DayOfWeek)day);
@@ -24,20 +29,8 @@ internal sealed partial record CronTime
     public static CronTime Parse(string calendar) => TryParse(calendar) ?? throw ScheduleTimeNotForCron(calendar);
 
     /// <summary>Reads it; null if it needs systemd. Such a time is an error only where the job is installed.</summary>
-    public static CronTime? TryParse(string calendar)
-    {
-        var match = Simple().Match(calendar);
-        var days = match.Groups["days"] is { Success: true } named
-            ? named.Value.Split(',').SelectMany(Days).ToList()
-            : [.. Enumerable.Range(0, s_days.Length)];
-        var minute = match.Success ? int.Parse(match.Groups["minute"].Value, CultureInfo.InvariantCulture) : 60;
-        var hour = int.TryParse(match.Groups["hour"].Value, CultureInfo.InvariantCulture, out var number)
-            ? number
-            : (int?)null;
-        return minute < 60 && hour is null or < 24 && !days.Contains(-1)
-            ? new CronTime([.. days.Distinct().Order()], hour, minute)
-            : null;
-    }
+    public static CronTime? TryParse(string calendar) =>
+        Simple().IsMatch(calendar) ? new CronTime(TimeFields.OfCalendar(calendar)) : null;
 
     /// <summary>The last time that is not after a moment, and the next one.</summary>
     public (DateTimeOffset Last, DateTimeOffset Next) Around(DateTimeOffset moment, TimeZoneInfo zone)
@@ -61,21 +54,8 @@ internal sealed partial record CronTime
     /// <summary>The first five fields of crontab(5).</summary>
     public override string ToString()
     {
-        var days = _days.Count == s_days.Length ? "*" : string.Join(',', _days);
+        var days = _days.Count == 7 ? "*" : string.Join(',', _days);
         return string.Create(CultureInfo.InvariantCulture, $"{Minute} {(Hour is { } hour ? hour : "*")} * * {days}");
-    }
-
-    // "Sat..Mon" goes over the end of the week.
-    private static IEnumerable<int> Days(string named)
-    {
-        var ends = named.Split("..").Select(day => Array.IndexOf(s_days, day)).ToList();
-        if (ends.Contains(-1))
-        {
-            return [-1];
-        }
-
-        var count = ((ends[^1] - ends[0] + s_days.Length) % s_days.Length) + 1;
-        return Enumerable.Range(ends[0], count).Select(day => day % s_days.Length);
     }
 
     /// <error>The host has no systemd, and its scheduler does not support this time format in the schedule.</error>
@@ -86,6 +66,6 @@ internal sealed partial record CronTime
         "they support only days of the week with a time of day, or with a minute of every hour",
         "Use a time such as 'Sun 01:00', 'Mon..Sat 01:00', '02:00' or '*:30' in the schedule section of the topology.");
 
-    [GeneratedRegex(@"\A((?<days>[A-Za-z.,]+) )?(?<hour>\*|[0-9]{1,2}):(?<minute>[0-9]{2})\z")]
+    [GeneratedRegex($@"\A({Day}((\.\.|,){Day})* )?(\*|[01]?[0-9]|2[0-3]):[0-5][0-9]\z")]
     private static partial Regex Simple();
 }

@@ -30,7 +30,7 @@ internal sealed partial class CronFile(string path, byte[] content)
                     Work = string.Join(", ", work.Names),
                     Time = time,
                 };
-                found.Add((job, line == 0 ? 0 : CronRate.OfCron(time)));
+                found.Add((job, line == 0 ? 0 : TimeFields.OfCron(time).PerWeek));
             }
         }
 
@@ -51,7 +51,7 @@ internal sealed partial class CronFile(string path, byte[] content)
             var hasDiff = jobs.Contains(DrScheduledJob.DiffBackup);
             var scheduled = host.Topology.Schedule
                 .Where(time => jobs.Contains(time.Job) || (hasDiff && time.Job == DrScheduledJob.FullBackup))
-                .Select(time => time.Time).OfType<string>().Sum(CronRate.OfCalendar);
+                .Select(time => time.Time).OfType<string>().Sum(time => TimeFields.OfCalendar(time).PerWeek);
             var same = found.Where(one => one.Job.More is null && one.Job.Jobs.Intersect(jobs).Any());
             return scheduled > 0 && same.Sum(one => one.Rate) > scheduled;
         }

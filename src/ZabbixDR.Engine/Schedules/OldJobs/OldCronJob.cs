@@ -28,7 +28,7 @@ public sealed record OldCronJob(string Node, string Path, int Line, IReadOnlyLis
     internal string CollisionWith(IEnumerable<DrSchedule> schedule)
     {
         var same = schedule.Where(one => one.Node == Node && IsBackup(one.Job) && Jobs.Any(IsBackup))
-            .Where(one => one.Schedule is { } time && CronOverlap.Exists(Time, time))
+            .Where(one => one.Schedule is { } time && TimeFields.Overlap(Time, time))
             .Select(one => $"{one.Job} ({one.Schedule})").ToList();
         return same.Count == 0
             ? ""
