@@ -48,5 +48,5 @@ public static class ReadinessSummary
     };
 
     // The ids of other commands come last.
-    private static int Place(DrCheck check) => ReadinessIds.InFixOrder.TakeWhile(id => id != check.Id).Count();
+    private static int Place(DrCheck check) => RegisteredCheck.Find(check.Id)?.FixOrder ?? int.MaxValue;
 }

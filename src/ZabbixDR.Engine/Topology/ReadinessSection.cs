@@ -87,10 +87,10 @@ internal static class ReadinessSection
     private static IReadOnlyList<string>? ReadIds(YamlSection section, string key)
     {
         var ids = section.Texts(key);
-        foreach (var id in ids?.Except(ReadinessIds.InFixOrder) ?? [])
+        foreach (var id in ids?.Except(RegisteredCheck.Ids) ?? [])
         {
             section.Error(key, () => $"{section.Path}.{key}: there is no readiness check {id}."
-                + Nearest.Hint(id, ReadinessIds.InFixOrder));
+                + Nearest.Hint(id, RegisteredCheck.Ids));
         }
 
         return ids;
@@ -101,10 +101,10 @@ internal static class ReadinessSection
         var accepted = new List<AcceptedFinding>();
         foreach (var (id, entry) in section?.Named() ?? [])
         {
-            if (!ReadinessIds.InFixOrder.Contains(id))
+            if (!RegisteredCheck.Ids.Contains(id))
             {
                 section!.KeyError(id, () => $"{entry.Path}: there is no readiness check with this id."
-                    + Nearest.Hint(id, ReadinessIds.InFixOrder));
+                    + Nearest.Hint(id, RegisteredCheck.Ids));
             }
 
             var status = Enum.Parse<CheckStatus>(entry.RequiredWord("status", s_statuses) ?? "warn", ignoreCase: true);

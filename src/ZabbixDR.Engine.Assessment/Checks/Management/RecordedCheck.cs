@@ -12,47 +12,11 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
         + "running, and Install-DrSchedule installs or updates it. To write the record now, run "
         + "Publish-DrReadiness there.";
 
-    // These are about the files and jobs of the management host.
-    private static readonly string[] s_ofHost =
-    [
-        "etcd.snapshot-age", "recovery.etcd-snapshot", "configuration.age", "configuration.protection",
-        "recovery.rebuild", "runbook.current", "schedule.etcd-snapshot", "schedule.configuration",
-        "schedule.restore-drill", "schedule.readiness", "topology.current", "configuration.current",
-        "repository.copies", "configuration.postgres", "configuration.omissions",
-        "configuration.location", "configuration.key-location",
-    ];
-
-    // The profile Observe does what it can of these, and takes the rest from the record.
-    private static readonly string[] s_partlyOwn = ["etcd.certificates", "zabbix.database-path"];
-
-    // These need the privileges or the credentials of the profile Operate.
-    private static readonly string[] s_privileged =
-    [
-        "schedule.cron", "recovery.point-in-time", "cluster.layout", "zabbix.history",
-        "recovery.data-directory", "recovery.etcd-quorum", "recovery.failover", "repository.protection",
-        "cluster.rewind", "patroni.login", "patroni.replica-method", "etcd.certificate", "cluster.logins",
-        "patroni.connections", "etcd.peers", "service.certificates", "service.programs", "service.configuration",
-        "zabbix.load-balancer", "etcd.bootstrap",
-        "backup.connections",
-        "backup.login", "server.manager", "server.standbys", .. s_partlyOwn,
-    ];
-
-    // These need that profile too. The record of an earlier release lacks them, which must not stop a gate.
-    private static readonly string[] s_optional =
-    [
-        "zabbix.alerts", "zabbix.items", "backup.kept", "recovery.leftovers", "recovery.older-programs",
-        "monitoring.receiver", "recovery.retention",
-    ];
-
-    // The profile Observe does these itself, unless etcd refuses it.
-    private static readonly string[] s_ofEtcd =
-    [
-        "etcd.endpoints", "etcd.majority", "etcd.quota", "etcd.authority", "etcd.upgrade", "etcd.versions",
-        "cluster.standby", "cluster.sync-standby",
-    ];
+    private readonly Recording _recording = RegisteredCheck.Find(check.Id)!.Recording;
 
     /// <summary>The ids of the checks in a record.</summary>
-    public static IReadOnlyList<string> Ids { get; } = [.. s_ofHost, .. s_privileged, .. s_optional, .. s_ofEtcd];
+    public static IReadOnlyList<string> Ids { get; } =
+        [.. RegisteredCheck.All.Where(one => one.Recording != Recording.None).Select(one => one.Id)];
 
     public string Id => check.Id;
 
@@ -63,11 +27,12 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
         Sections.OnlyObserves(topology) is not null && Ids.Contains(check.Id) ? new RecordedCheck(check) : check;
 
     // The management host's topology decides that.
-    public string? NotApplicable(DrTopology topology) => s_ofEtcd.Contains(Id) ? check.NotApplicable(topology) : null;
+    public string? NotApplicable(DrTopology topology) =>
+        _recording == Recording.OfEtcd ? check.NotApplicable(topology) : null;
 
     public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
     {
-        if (s_ofEtcd.Contains(Id))
+        if (_recording == Recording.OfEtcd)
         {
             return await UnlessRefusedAsync(context, cancellation).ConfigureAwait(false);
         }
@@ -79,12 +44,12 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
         if (obstacle is null)
         {
             var recorded = Judge(record!, Id, topology, context.Now, context.Thresholds);
-            return s_partlyOwn.Contains(Id) && check.NotApplicable(topology) is null
+            return _recording == Recording.PartlyOwn && check.NotApplicable(topology) is null
                 ? Filled(await check.RunAsync(context, cancellation).ConfigureAwait(false), recorded)
                 : recorded;
         }
 
-        if (s_optional.Contains(Id))
+        if (_recording == Recording.Optional)
         {
             return [Verdict.Skipped(null, obstacle)];
         }
@@ -93,13 +58,14 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
         if (check.NotApplicable(topology with { Postgres = topology.Postgres! with { MonitorUser = null } }) is { } why)
         {
             // A monitor's topology need not name the folders of the management host.
-            var missing = s_ofHost.Contains(Id) ? null : MissingParts.FindingOf(Id, topology);
+            var missing = _recording == Recording.OfHost ? null : MissingParts.FindingOf(Id, topology);
             return [missing ?? Verdict.Skipped(null, why)];
         }
 
         var unknown = failure is null ? Verdict.Unknown(null, obstacle, Remedy) : Verdict.Unknown(failure);
         var canTry = check.NotApplicable(topology) is null
-            && (s_privileged.Contains(Id) || (record is null && IsManagementHost(topology)));
+            && (_recording is Recording.Privileged or Recording.PartlyOwn
+                || (record is null && IsManagementHost(topology)));
         if (!canTry)
         {
             return [unknown];
@@ -109,7 +75,7 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
         return [.. own.Select(one => IsUnexamined(one) ? WithoutRecord(one, unknown) : one)];
 
         bool IsUnexamined(DrCheck one) => one.Status == CheckStatus.Error
-            || (one is { Status: CheckStatus.Skipped, Node: not null } && s_partlyOwn.Contains(Id));
+            || (one is { Status: CheckStatus.Skipped, Node: not null } && _recording == Recording.PartlyOwn);
     }
 
     /// <summary>Why the record does not answer a check; null if it does.</summary>
