@@ -40,6 +40,7 @@ public static class HelpProgram
             Directory.CreateDirectory(output);
             File.WriteAllText(Path.Combine(output, "checks.md"), ChecksPage.Of(checks), Utf8);
             File.WriteAllText(Path.Combine(output, "errors.md"), ErrorsPage.Of(comments), Utf8);
+            TopologyFiles.Write(Path.Combine(documentation, "ZabbixDR.Engine.dll"), output);
             Write(cmdlets, output);
             Nuspec.Of(manifest).Save(Path.Combine(output, "ZabbixDR.nuspec"));
         }

@@ -1,10 +1,8 @@
 namespace ZabbixDR.Engine.Topology;
 
 /// <summary>Reads the section for pgBackRest.</summary>
-/// <param name="secret">Reads the reference to a secret.</param>
 /// <param name="nodes">The nodes of the topology.</param>
-internal sealed class PgBackRestSection(
-    Func<YamlSection, string, SecretReference?> secret, IReadOnlyList<DrTopologyNode> nodes)
+internal sealed class PgBackRestSection(IReadOnlyList<DrTopologyNode> nodes)
 {
     private const int MostRepositories = 256;
     private readonly List<DrTopologyNode> _hosts = [.. nodes.Where(node => node.Roles.Contains(NodeRole.Repository))];
@@ -20,47 +18,44 @@ internal sealed class PgBackRestSection(
         }
 
         var repositories = WithHosts(ReadRepositories(section), section);
-        var retention = RetentionSection.Read(section);
-        var settings = new PgBackRestSettings
+        var settings = section.Read<PgBackRestSettings>();
+        CheckRetention(
+            section,
+            hasBothLimits: settings is { RetentionFull: not null, RetentionDays: not null },
+            settings.RetentionKeep,
+            [settings.RetentionWeekly, settings.RetentionMonthly, settings.RetentionYearly]);
+        if (repositories is [var first, .. var others])
         {
-            Stanza = section.RequiredName("stanza") ?? "",
-            ConfigFile = section.NodePath("configFile"),
-            HostUser = section.Name("hostUser") ?? PgBackRestSettings.DefaultHostUser,
-            Repository = repositories is [var first, ..] ? first : new RepositorySettings { Type = default, Path = "" },
-            OtherRepositories = repositories.Count > 1 ? [.. repositories.Skip(1)] : [],
-            RetentionFull = retention.Full,
-            RetentionDays = retention.Days,
-            RetentionDiff = retention.Diff,
-            RetentionWeekly = retention.Weekly,
-            RetentionMonthly = retention.Monthly,
-            RetentionYearly = retention.Yearly,
-            RetentionKeep = retention.Keep,
-            CipherPass = secret(section, "cipherPass"),
-            AllowUnencrypted = section.Flag("allowUnencrypted"),
-            Options = ReadOptions(section),
-        };
-        RetentionSection.RequireLimit(section, settings);
-        section.RejectOthers();
+            settings = settings with { Repository = first, OtherRepositories = others is [] ? [] : [.. others] };
+        }
+
+        // Its pgbackrest.conf cannot supply a limit, because it must let nothing expire.
+        var unlimited = settings.Repositories
+            .Where(one => one is { KeepsBackups: true, RetentionFull: null, RetentionDays: null });
+        foreach (var repository in unlimited)
+        {
+            section.Error("retention", () => $"The retention of repository {repository.Number} has keep, weekly, "
+                + "monthly or yearly, so it also needs full or days, such as full: 2.");
+        }
+
         return settings;
     }
 
-    private static PgBackRestOptions ReadOptions(YamlSection section) => new()
+    private static void CheckRetention(YamlSection parent, bool hasBothLimits, bool? keep, int?[] periods)
     {
-        ProcessMax = section.Integer("processMax", 1, 999),
-        CompressType = section.Word("compressType", PgBackRestOptions.CompressTypes),
-        CompressLevel = section.Integer("compressLevel", 0, 22),
-        StartFast = section.Flag("startFast"),
-        Delta = section.Flag("delta"),
-        ArchiveAsync = section.Flag("archiveAsync"),
-        ArchiveTimeout = section.Duration("archiveTimeout"),
-        IoTimeout = section.Duration("ioTimeout"),
-        ProtocolTimeout = section.Duration("protocolTimeout"),
-        LogPath = section.NodePath("logPath"),
-        LockPath = section.NodePath("lockPath"),
-        SpoolPath = section.NodePath("spoolPath"),
-        LogLevelConsole = section.Word("logLevelConsole", PgBackRestOptions.LogLevels),
-        LogLevelFile = section.Word("logLevelFile", PgBackRestOptions.LogLevels),
-    };
+        var path = $"{parent.Path}.retention";
+        if (hasBothLimits)
+        {
+            parent.Section("retention")!.Error("days", $"{path} has full and days. pgBackRest keeps full backups "
+                + "either by number or by days: remove one of them.");
+        }
+
+        if (keep is false && periods.Any(count => count > 0))
+        {
+            parent.Section("retention")!.Error("keep", $"{path} asks for weekly, monthly or yearly backups, and "
+                + "keep: false turns those off. Remove one of them.");
+        }
+    }
 
     // A single repository is under "repository". Several are under "repositories", by their numbers.
     private List<RepositorySettings> ReadRepositories(YamlSection section)
@@ -68,7 +63,8 @@ internal sealed class PgBackRestSection(
         var several = section.Section("repositories");
         if (several is null)
         {
-            return section.RequiredSection("repository") is { } only ? [ReadRepository(only, 1)] : [];
+            section.Require("repository");
+            return section.Section("repository") is { } only ? [ReadRepository(only, 1)] : [];
         }
 
         if (section.Section("repository") is not null)
@@ -108,91 +104,51 @@ internal sealed class PgBackRestSection(
 
     private RepositorySettings ReadRepository(YamlSection section, int number)
     {
-        var type = section.Choice<RepositoryType>("type");
-        if (type is null)
+        if (!section.Has("type") || section.Value("type") is not RepositoryType type)
         {
             section.Error("type", () => $"{section.Path}.type must be posix, nfs, cifs, s3, azure, gcs or sftp.");
             return new RepositorySettings { Type = default, Path = "", Number = number };
         }
 
-        var retention = RetentionSection.Read(section);
-        var settings = OfType(section, type.Value) with
+        var settings = section.Read<RepositorySettings>(key => key.For?.Contains(type) ?? true);
+        CheckHost(section, settings.Host);
+        CheckRetention(
+            section,
+            hasBothLimits: settings is { RetentionFull: not null, RetentionDays: not null },
+            settings.RetentionKeep,
+            [settings.RetentionWeekly, settings.RetentionMonthly, settings.RetentionYearly]);
+        if (type is RepositoryType.Posix or RepositoryType.Cifs)
         {
-            Number = number,
-            Host = HostOf(section),
-            Site = section.Text("site"),
-            Bundle = section.Flag("bundle"),
-            Block = section.Flag("block"),
-            RetentionFull = retention.Full,
-            RetentionDays = retention.Days,
-            RetentionDiff = retention.Diff,
-            RetentionWeekly = retention.Weekly,
-            RetentionMonthly = retention.Monthly,
-            RetentionYearly = retention.Yearly,
-            RetentionKeep = retention.Keep,
-            CipherPass = secret(section, "cipherPass"),
-            AllowUnencrypted = section.Flag("allowUnencrypted"),
-        };
+            CheckMount(section, settings);
+        }
+
         if (settings.Block is true && !(settings.Bundle ?? !settings.Type.IsFileSystem()))
         {
             section.Error("block", () => $"{section.Path}.block needs bundle: true.");
         }
 
-        section.RejectOthers();
-        return settings;
-    }
-
-    private RepositorySettings OfType(YamlSection section, RepositoryType type) => type switch
-    {
-        RepositoryType.Posix or RepositoryType.Cifs => new RepositorySettings
+        if (type != RepositoryType.S3)
         {
-            Type = type,
-            Path = section.RequiredNodePath("path") ?? "",
-            Mount = MountAbove(section, section.NodePath("path")),
-            FileSystem = section.Text("fileSystem"),
-            Device = DeviceOf(section),
-            MountOptions = section.Text("mountOptions"),
-        },
-        RepositoryType.Nfs => new RepositorySettings
-        {
-            Type = RepositoryType.Nfs,
-            Mount = section.RequiredNodePath("mount"),
-            Path = section.NodePath("path") ?? section.NodePath("mount") ?? "",
-            Server = section.RequiredText("server"),
-            Export = section.RequiredNodePath("export"),
-            MountOptions = section.Text("mountOptions"),
-        },
-        RepositoryType.S3 => new RepositorySettings
-        {
-            Type = RepositoryType.S3,
-            Path = section.NodePath("path") ?? "/pgbackrest",
-            Endpoint = section.RequiredText("endpoint"),
-            Bucket = section.RequiredText("bucket"),
-            Region = section.RequiredText("region"),
-            Key = secret(section, "key"),
-            KeySecret = secret(section, "keySecret"),
-            KeyType = section.Word("keyType", RepositorySettings.KeyTypes),
-            UriStyle = section.Word("uriStyle", RepositorySettings.UriStyles),
-            Role = section.Text("role"),
-            StoragePort = section.Integer("storagePort", 1, 65535),
-            CaFile = section.NodePath("caFile"),
-            VerifyTls = section.Flag("verifyTls"),
-        },
-        _ => new RepositorySettings { Type = type, Path = section.RequiredNodePath("path") ?? "" },
-    };
-
-    private string? HostOf(YamlSection section)
-    {
-        var named = section.Text("host");
-        if (named is null || _hosts.Exists(node => node.Name == named))
-        {
-            return named;
+            section.Require(type == RepositoryType.Nfs ? "mount" : "path");
         }
 
-        section.Error("host", () => _hosts.Count == 0
-            ? $"{section.Path}.host must be a node with the role repository, but there is none."
-            : $"{section.Path}.host must be a node with the role repository: {HostNames}.");
-        return named;
+        var path = type switch
+        {
+            RepositoryType.Nfs when !section.Has("path") => settings.Mount ?? "",
+            RepositoryType.S3 when !section.Has("path") => TopologyKeys.DefaultS3Path,
+            _ => settings.Path,
+        };
+        return settings with { Number = number, Path = path };
+    }
+
+    private void CheckHost(YamlSection section, string? named)
+    {
+        if (named is not null && !_hosts.Exists(node => node.Name == named))
+        {
+            section.Error("host", () => _hosts.Count == 0
+                ? $"{section.Path}.host must be a node with the role repository, but there is none."
+                : $"{section.Path}.host must be a node with the role repository: {HostNames}.");
+        }
     }
 
     // If there is only one repository host, all repositories use it, unless the file names a host for any of them.
@@ -212,26 +168,17 @@ internal sealed class PgBackRestSection(
         return [.. repositories.Select(repository => repository with { Host = _hosts[0].Name })];
     }
 
-    private static string? DeviceOf(YamlSection section)
+    private static void CheckMount(YamlSection section, RepositorySettings settings)
     {
-        var device = section.Text("device");
-        if (device is not null && (section.Text("fileSystem") is null || section.Text("mount") is null))
-        {
-            section.Error("device", () => $"{section.Path}.device also needs mount and fileSystem.");
-        }
-
-        return device;
-    }
-
-    private static string? MountAbove(YamlSection section, string? path)
-    {
-        var mount = section.NodePath("mount");
-        if (mount is not null && path is not null && path != mount
+        if (settings is { Mount: { } mount, Path: [_, ..] path } && path != mount
             && !path.StartsWith(mount.TrimEnd('/') + "/", StringComparison.Ordinal))
         {
             section.Error("mount", () => $"{section.Path}.mount must be the repository's path or a parent of it.");
         }
 
-        return mount;
+        if (settings.Device is not null && (settings.FileSystem is null || !section.Has("mount")))
+        {
+            section.Error("device", () => $"{section.Path}.device also needs mount and fileSystem.");
+        }
     }
 }

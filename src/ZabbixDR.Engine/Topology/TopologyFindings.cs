@@ -2,7 +2,7 @@ using YamlDotNet.Core;
 
 namespace ZabbixDR.Engine.Topology;
 
-/// <summary>Collects the errors and warnings of a file, and the keys that were read.</summary>
+/// <summary>Collects the errors and warnings of a file.</summary>
 internal sealed class TopologyFindings
 {
     // Users correct a file in several rounds. Without a limit, a megabyte of wrong keys would become a huge message.
@@ -15,9 +15,6 @@ internal sealed class TopologyFindings
     public string File { get; }
 
     public bool HasErrors { get; private set; }
-
-    /// <summary>The full paths of all keys that were read. <c>*</c> stands for a name that the user chooses.</summary>
-    public HashSet<string> Asked { get; } = new(StringComparer.Ordinal);
 
     public IReadOnlyList<TopologyDiagnostic> InOrder =>
         [.. _all.OrderBy(finding => finding.Line).ThenBy(finding => finding.Column), .. Omitted()];

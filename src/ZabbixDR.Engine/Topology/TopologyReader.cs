@@ -52,13 +52,14 @@ public static class TopologyReader
     }
 
     /// <summary>Parses the text; null if it has an error.</summary>
-    internal static DrTopology? Build(string text, TopologyFindings findings)
+    private static DrTopology? Build(string text, TopologyFindings findings)
     {
         try
         {
             if (YamlShape.Load(text).Documents is [{ RootNode: YamlMappingNode root }])
             {
-                var topology = new TopologyBuilder(findings).Build(new YamlSection(root, findings));
+                var section = new YamlSection("", TopologyKeys.Root, root, findings);
+                var topology = TopologyBuilder.Build(section, findings.File);
                 return findings.HasErrors ? null : topology;
             }
 

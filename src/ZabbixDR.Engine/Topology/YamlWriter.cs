@@ -1,6 +1,8 @@
+using System.Collections;
+
 namespace ZabbixDR.Engine.Topology;
 
-/// <summary>Writes nested mappings with comments, in block style. Null values are omitted.</summary>
+/// <summary>Writes nested mappings with comments, in block style.</summary>
 /// <param name="folder">The folder to which paths below it are relative.</param>
 /// <param name="notes">Comments, by key.</param>
 internal sealed partial class YamlWriter(string folder, IReadOnlyDictionary<string, string> notes)
@@ -44,36 +46,32 @@ internal sealed partial class YamlWriter(string folder, IReadOnlyDictionary<stri
         }
     }
 
-    public void Value(string key, string? value) => Entry(key, value is null ? null : Quoted(value));
+    /// <summary>Writes a key with a value of the model, or with a list of them.</summary>
+    public void Value(string key, object value)
+    {
+        var text = value switch
+        {
+            int or bool or TimeSpan => TextOf(value),
+            IEnumerable items and not string =>
+                $"[{string.Join(", ", items.Cast<object>().Select(item => Quoted(TextOf(item))))}]",
+            _ => Quoted(TextOf(value)),
+        };
+        Explain(null, _path.Length == 0 ? key : $"{_path}.{key}");
+        Line($"{key}: {text}");
+    }
 
-    public void Value(string key, int? value) => Entry(key, value?.ToString(CultureInfo.InvariantCulture));
-
-    public void Flag(string key, bool? value) => Entry(key, value?.ToString().ToLowerInvariant());
-
-    public void Seconds(string key, TimeSpan? value) => Value(key, (int?)value?.TotalSeconds);
-
-    public void Duration(string key, TimeSpan? value) =>
-        Entry(key, value is { } duration ? DurationText.Of(duration) : null);
-
-    /// <summary>Writes the path of a file on this machine.</summary>
-    public void File(string key, string? path) => Value(key, path is null ? null : Relative(path));
-
-    public void Secret(string key, SecretReference? secret) =>
-        Value(key, secret is { Source: SecretSource.File } ? $"file:{Relative(secret.Name)}" : secret?.ToString());
-
-    public void List(string key, IEnumerable<string> values) =>
-        Entry(key, $"[{string.Join(", ", values.Select(Quoted))}]");
+    /// <summary>A single value of the model as the file has it, without quotes.</summary>
+    public static string TextOf(object value) => value switch
+    {
+        bool flag => flag ? "true" : "false",
+        Enum member => YamlSection.Dashed(member.ToString()),
+        TimeSpan duration => DurationText.Of(duration),
+        DateTimeOffset time => ReadinessSection.DayOf(time),
+        Uri url => url.OriginalString,
+        _ => Convert.ToString(value, CultureInfo.InvariantCulture)!,
+    };
 
     public override string ToString() => _text.ToString();
-
-    private void Entry(string key, string? text)
-    {
-        if (text is not null)
-        {
-            Explain(null, _path.Length == 0 ? key : $"{_path}.{key}");
-            Line($"{key}: {text}");
-        }
-    }
 
     private void Explain(string? comment, string path)
     {
@@ -90,7 +88,8 @@ internal sealed partial class YamlWriter(string folder, IReadOnlyDictionary<stri
 
     private void Line(string line) => _text.Append(' ', _depth * IndentWidth).Append(line).Append('\n');
 
-    private string Relative(string path)
+    /// <summary>The path of a file on this machine as it is written.</summary>
+    public string Relative(string path)
     {
         var isBelow = folder.Length > 1
             && path.StartsWith(folder + Path.DirectorySeparatorChar, StringComparison.Ordinal);

@@ -67,11 +67,38 @@ public sealed class ReadinessSectionTests
     [Fact]
     public void The_reader_and_the_schema_know_the_ids_of_all_checks()
     {
-        var section = JsonNode.Parse(File.ReadAllText(TopologySamples.SchemaFile))!["properties"]!["readiness"]!;
+        var section = JsonNode.Parse(TopologySchema.Text)!["properties"]!["readiness"]!;
         var ofSchema = section["properties"]!["accepted"]!["propertyNames"]!["enum"]!.AsArray().GetValues<string>();
 
-        var ids = ReadinessChecks.Ids.Order(StringComparer.Ordinal).ToList();
-        Assert.Equal(ids, ReadinessIds.InFixOrder.Order(StringComparer.Ordinal));
-        Assert.Equal(ids, ofSchema.Order(StringComparer.Ordinal));
+        Assert.Equal(ReadinessChecks.Titles.Select(check => check.Id), ofSchema);
+    }
+
+    [Fact]
+    public void The_documented_default_of_each_threshold_is_the_one_that_the_checks_use()
+    {
+        var keys = TopologyKeys.Root["readiness"];
+        var thresholds = keys.Keys.Where(key => key.Default is [>= '0' and <= '9', ..])
+            .Select(key => $"{key.Name}: {key.Default}").ToList();
+
+        var topology = TopologyReader.Parse(
+            Path, $"{TopologySamples.SingleServer}readiness: {{ {string.Join(", ", thresholds)} }}").Require();
+
+        Assert.Equal(new CheckThresholds().FailOnWarning, keys["failOnWarning"].Default!.Split(", "));
+        Assert.Equal(11, thresholds.Count);
+        Assert.Equal(new CheckThresholds(), CheckThresholds.Of(topology));
+    }
+
+    // A check that is not registered would never run.
+    [Fact]
+    public void Each_class_of_a_check_is_registered_or_belongs_to_Test_DrNode()
+    {
+        string[] ofNode = ["NodeLogin", "NodeMachine", "NodePrivileges", "NodeProgramsPresent"];
+        var used = new[] { TopologySamples.Whole, TopologySamples.SingleServer }
+            .SelectMany(text => ReadinessChecks.Of(TopologyReader.Parse(Path, text).Require()));
+
+        var classes = typeof(ReadinessChecks).Assembly.GetTypes()
+            .Where(type => !type.IsAbstract && type.IsAssignableTo(typeof(IReadinessCheck)));
+
+        Assert.Equal(ofNode, classes.Except(used.Select(check => check.GetType())).Select(type => type.Name).Order());
     }
 }

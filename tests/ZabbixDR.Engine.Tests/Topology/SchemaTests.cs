@@ -1,6 +1,7 @@
 using System.Text.Json;
 using NJsonSchema;
 using YamlDotNet.Serialization;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Tests.Topology;
 
@@ -12,11 +13,11 @@ public sealed class SchemaTests
     [Fact]
     public void The_schema_has_the_readers_keys_and_no_others()
     {
-        using var schema = JsonDocument.Parse(File.ReadAllText(TopologySamples.SchemaFile));
+        using var schema = JsonDocument.Parse(TopologySchema.Text);
 
         Assert.Equal(
             TopologySamples.Keys.Order(StringComparer.Ordinal),
-            Keys(schema.RootElement, "", schema.RootElement).Order(StringComparer.Ordinal));
+            Keys(schema.RootElement, "").Order(StringComparer.Ordinal));
     }
 
     [Fact]
@@ -63,7 +64,7 @@ public sealed class SchemaTests
 
     internal static async Task<IEnumerable<string>> ErrorsOf(string yaml)
     {
-        var schema = await JsonSchema.FromFileAsync(TopologySamples.SchemaFile);
+        var schema = await JsonSchema.FromJsonAsync(TopologySchema.Text);
         var tree = new DeserializerBuilder()
             .WithAttemptingUnquotedStringTypeDeserialization().Build().Deserialize<object>(yaml);
         return schema.Validate(new SerializerBuilder().JsonCompatible().Build().Serialize(tree))
@@ -71,34 +72,32 @@ public sealed class SchemaTests
     }
 
     private static IEnumerable<string> NamesOf<T>()
-        where T : struct, Enum => Enum.GetNames<T>().Select(ZabbixDR.Engine.Topology.YamlSection.Dashed);
+        where T : struct, Enum => Enum.GetNames<T>().Select(YamlSection.Dashed);
 
     private static List<string> Choices(params string[] path)
     {
-        using var schema = JsonDocument.Parse(File.ReadAllText(TopologySamples.SchemaFile));
+        using var schema = JsonDocument.Parse(TopologySchema.Text);
         var at = path.Aggregate(
             schema.RootElement.GetProperty("properties"),
-            (element, name) => Meant(element, schema.RootElement).GetProperty(name));
+            (element, name) => element.GetProperty(name));
         return [.. at.GetProperty("enum").EnumerateArray().Select(value => value.GetString()!)];
     }
 
-    private static IEnumerable<string> Keys(JsonElement schema, string path, JsonElement root)
+    private static IEnumerable<string> Keys(JsonElement schema, string path)
     {
-        foreach (var (key, child) in Children(schema, path, root))
+        foreach (var (key, child) in Children(schema, path))
         {
             yield return key;
-            foreach (var deeper in Keys(child, key, root))
+            foreach (var deeper in Keys(child, key))
             {
                 yield return deeper;
             }
         }
     }
 
-    private static IEnumerable<(string Key, JsonElement Child)> Children(
-        JsonElement schema, string path, JsonElement root)
+    private static IEnumerable<(string Key, JsonElement Child)> Children(JsonElement schema, string path)
     {
-        var meant = Meant(schema, root);
-        if (meant.TryGetProperty("properties", out var properties))
+        if (schema.TryGetProperty("properties", out var properties))
         {
             foreach (var property in properties.EnumerateObject())
             {
@@ -106,25 +105,19 @@ public sealed class SchemaTests
             }
         }
 
-        if (meant.TryGetProperty("additionalProperties", out var others) && others.ValueKind == JsonValueKind.Object)
+        if (schema.TryGetProperty("additionalProperties", out var others) && others.ValueKind == JsonValueKind.Object)
         {
             yield return ($"{path}.*", others);
         }
     }
 
-    // What is said in several places stands among the definitions.
-    private static JsonElement Meant(JsonElement schema, JsonElement root) =>
-        schema.ValueKind == JsonValueKind.Object && schema.TryGetProperty("$ref", out var reference)
-            ? root.GetProperty("definitions").GetProperty(reference.GetString()!.Split('/')[^1])
-            : schema;
-
     private static List<(string Key, bool Has)> Descriptions()
     {
-        using var schema = JsonDocument.Parse(File.ReadAllText(TopologySamples.SchemaFile));
-        return [.. Described(schema.RootElement, "", schema.RootElement)];
+        using var schema = JsonDocument.Parse(TopologySchema.Text);
+        return [.. Described(schema.RootElement, "")];
     }
 
-    private static IEnumerable<(string Key, bool Has)> Described(JsonElement schema, string path, JsonElement root) =>
-        Children(schema, path, root).SelectMany(child => Described(child.Child, child.Key, root).Append(
-            (child.Key, child.Child.TryGetProperty("description", out _))));
+    private static IEnumerable<(string Key, bool Has)> Described(JsonElement schema, string path) =>
+        Children(schema, path).SelectMany(child => Described(child.Child, child.Key).Append(
+            (child.Key, child.Child.GetProperty("description").GetString() is [_, ..])));
 }

@@ -3,7 +3,7 @@ using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Tests.Topology;
 
-/// <summary>Files of a topology, and what the reader asks of them.</summary>
+/// <summary>Files of a topology.</summary>
 internal static partial class TopologySamples
 {
     private const string OfPosix = "{ type: posix, host: backup-1, path: /backup/zabbix, mount: /backup, device: "
@@ -40,28 +40,43 @@ internal static partial class TopologySamples
 
         """;
 
+    /// <summary>Keys that exclude those of the other files, or that few files have.</summary>
+    private static string Rare =>
+        """
+        version: 1
+        name: zabbix
+        access: { user: zabbixdr }
+        nodes:
+          zabbix: { address: 10.1.0.11, roles: [postgres] }
+        postgres: { version: 17, unit: postgresql-17.service, configDirectory: /etc/pg }
+        pgbackrest:
+          stanza: zabbix
+          repository: { type: sftp, path: /backup, site: external, allowUnencrypted: false }
+          retention: { days: 30, weekly: 4, monthly: 12, yearly: 3, keep: true }
+          allowUnencrypted: true
+        zabbix: { startInDrill: true }
+        configuration: { directory: a, key: env:K, allowUnencrypted: true, inRepository: true, hostFiles: false }
+        monitoring: { zabbix: { caFile: ca.pem, certFile: client.pem, keyFile: client.key } }
+
+        """;
+
     /// <summary>Files which together have every key that there is.</summary>
     public static IEnumerable<string> EveryKey =>
         [
             Whole,
             SingleServer,
+            Rare,
+            Whole.Replace("clientPort: 2380", "clientPort: 2380, httpPort: 2381", StringComparison.Ordinal),
             Repository().Replace(Whole, $"repository: {OfPosix}"),
             Repository().Replace(Whole, $"repository: {OfS3}"),
             Repository().Replace(Whole, $"repositories: {{ 1: {OfPosix}, 2: {OfS3}, 3: {OfNfs} }}"),
         ];
 
-    /// <summary>Every key that the reader asks for, with <c>*</c> where a name of the user's own stands.</summary>
-    public static IReadOnlySet<string> Keys { get; } = EveryKey.SelectMany(KeysOf).ToHashSet();
+    /// <summary>Every key of the table, with <c>*</c> where a name of the user's own stands.</summary>
+    public static IReadOnlySet<string> Keys { get; } = KeysOf(TopologyKeys.Root).ToHashSet();
 
-    public static string SchemaFile { get; } = Path.Combine(
-        AppContext.BaseDirectory, "Topology", "zabbixdr.schema.json");
-
-    private static HashSet<string> KeysOf(string text)
-    {
-        var findings = new TopologyFindings("/etc/zdr/zabbixdr.yaml");
-        Assert.NotNull(TopologyReader.Build(text, findings));
-        return findings.Asked;
-    }
+    private static IEnumerable<string> KeysOf(TopologyKey section) =>
+        section.Keys.SelectMany(key => KeysOf(key).Select(below => $"{key.Name}.{below}").Prepend(key.Name));
 
     private static string Read(string name) =>
         File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Topology", name));

@@ -12,10 +12,7 @@ public sealed class LayoutTests
     [Fact]
     public void Only_discovery_the_topology_file_and_the_choice_of_the_layout_read_the_unit_of_a_single_server() =>
         Assert.Equal(
-            [
-                "DiscoverSingleServer", "RunningInstance", "ServerLayouts", "SingleServerRules", "TopologyBuilder",
-                "TopologyText",
-            ],
+            ["DiscoverSingleServer", "RunningInstance", "ServerLayouts", "SingleServerRules", "TopologyBuilder"],
             CallersOf("PostgresSettings.get_Unit").Distinct());
 
     [Fact]
@@ -57,7 +54,7 @@ public sealed class LayoutTests
             "PatroniScopeCompleter", "PatroniSettingsOfNode", "PatroniUnit", "PeerEvidence", "PendingRestarts",
             "PgBackRestEnvironment", "ReadServerRoles", "RepositoryChoice", "RestoreLeader", "RunbookValues",
             "Sections", "ServerFiles", "ServerLayouts", "ServerReading", "ServiceCertificates", "SingleServerRules",
-            "SiteMove", "SnapshotFit", "TopologyCurrent", "TopologyRules", "TopologyText", "WaitForPatroniLeader",
+            "SiteMove", "SnapshotFit", "TopologyCurrent", "TopologyRules", "WaitForPatroniLeader",
             "WriteSudoRules", "JobFiles",
         ];
 

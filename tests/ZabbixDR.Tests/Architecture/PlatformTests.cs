@@ -19,6 +19,7 @@ public sealed class PlatformTests
         "SshRoute", "SshTokens", "StateFiles", "TaskTimers", "TestConfigurationBackup", "ThisMachine",
         "TopologyBuilder", "TopologyChanges", "TopologyReader", "TopologyText", "VerdictHook", "WholeFile",
         "WindowsShell", "YamlWriter", "JobFiles", "DraftKeys", "KeyFile", "KeepDaysRecord", "JobPowerShell",
+        "YamlValue",
     ];
 
     [Fact]

@@ -4,7 +4,7 @@ using ZabbixDR.Tests.Hosting;
 
 namespace ZabbixDR.Tests.Help;
 
-/// <summary>The generated pages of the check ids and the error ids.</summary>
+/// <summary>The generated pages of the check ids, the error ids and the topology's keys.</summary>
 public sealed partial class IdPageTests
 {
     private static readonly string s_root = ModuleSession.RepositoryRoot;
@@ -12,6 +12,7 @@ public sealed partial class IdPageTests
     [Theory]
     [InlineData("checks.md")]
     [InlineData("errors.md")]
+    [InlineData("topology-keys.md")]
     public void The_committed_page_is_the_one_that_the_code_gives(string page) => Assert.True(
         Generated(page) == File.ReadAllText(Path.Combine(s_root, "docs", "reference", page)),
         $"docs/reference/{page} is stale: dotnet build src/ZabbixDR -t:Stage writes it; commit it.");

@@ -49,10 +49,8 @@ internal sealed record ManagementRecord
     /// <summary>The thresholds and acceptances, without what may differ from machine to machine.</summary>
     public static string SettingsOf(DrTopology topology)
     {
-        var text = new YamlWriter("/", new Dictionary<string, string>());
         var settings = topology.Readiness ?? new ReadinessSettings();
-        ReadinessSection.Write(text, settings with { Runbook = null, Timeout = null });
-        return text.ToString();
+        return TopologyText.OfSection(topology, "readiness", settings with { Runbook = null, Timeout = null });
     }
 
     /// <summary>Reads the newest record of all nodes; null if those that answer have none.</summary>
