@@ -49,12 +49,7 @@ internal sealed class ParameterReader
                 _ => "False",
             },
             Wildcards = parameter.Attributes.OfType<SupportsWildcardsAttribute>().Any(),
-            // An alias may only keep an abbreviation working that a newer parameter would have made ambiguous.
-            Aliases =
-            [
-                .. parameter.Aliases.Where(one => !parameter.Aliases.Append(parameter.Name)
-                    .Any(whole => whole != one && whole.StartsWith(one, StringComparison.Ordinal))),
-            ],
+            Aliases = [.. parameter.Aliases],
             AcceptedValues = AcceptedValues(parameter),
             Default = property is null || parameter.IsMandatory ? "" : Show(property.GetValue(_fresh)),
             Text = property is null ? TextOfPowerShell(parameter.Name) : _prose.Read(_documentation.Of(property)),

@@ -6,15 +6,6 @@ namespace ZabbixDR;
 
 // The properties that scripts of earlier releases read: see docs/guide/upgrading.md.
 
-public sealed partial record DrLock
-{
-    /// <summary>Always false: a run takes no lease in etcd.</summary>
-    public bool IsLease { get; }
-
-    /// <summary>Always null: the lock on a node does not expire.</summary>
-    public TimeSpan? ExpiresIn { get; }
-}
-
 public sealed partial record DrPlan
 {
     /// <summary>The options of the request as text, by name.</summary>

@@ -2,7 +2,7 @@ namespace ZabbixDR;
 
 /// <summary>The deployment's lock on one node. While a run holds it, no other run can change the node.</summary>
 [TypeData(nameof(Node), nameof(Run), nameof(Owner), nameof(Since), SerializationDepth = 3)]
-public sealed partial record DrLock
+public sealed record DrLock
 {
     /// <summary>The node.</summary>
     public required string Node { get; init; }

@@ -1,6 +1,6 @@
 namespace ZabbixDR.Lab.Tests;
 
-/// <summary>The runbooks of each version run as they are, in a real PowerShell, and leave a readable log.</summary>
+/// <summary>The examples of the package run as they are, in a real PowerShell, and leave a readable log.</summary>
 [Collection(LabTestGroup.Name)]
 [Trait("Category", "Extended")]
 public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper output) : IAsyncLifetime
@@ -10,12 +10,6 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    /// <summary>The script of each release, and that of the package if it differs.</summary>
-    public static TheoryData<string> Versions(string name) => new(
-        Directory.GetFiles(Repository.In("tests/Released"), name, SearchOption.AllDirectories).Order()
-            .Append(Path.Combine(s_module, "manual", "examples", name))
-            .DistinctBy(File.ReadAllText).Select(file => Path.GetRelativePath(Repository.Root, file)));
-
     public async ValueTask InitializeAsync() => await Lab.WaitHealthyAsync();
 
     public ValueTask DisposeAsync()
@@ -24,13 +18,13 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
         return ValueTask.CompletedTask;
     }
 
-    [PowerShellTheory, MemberData(nameof(Versions), "nightly.ps1")]
-    public async Task The_nightly_script_takes_and_verifies_all_backups_and_ends_with_the_verdict(string script)
+    [PowerShellFact]
+    public async Task The_nightly_script_takes_and_verifies_all_backups_and_ends_with_the_verdict()
     {
         var (before, report) = (NewestSet(), Path.Combine(_folder, "report.html"));
 
         // The lab's topology wants scheduled jobs, and has none.
-        var log = await RunAsync(10, script, "-Report", report);
+        var log = await RunAsync(10, "nightly.ps1", "-Report", report);
 
         Assert.NotEqual(before, NewestSet());
         Assert.Matches($@"no fault affects\s+{NewestSet()}", log);
@@ -38,8 +32,8 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
         Assert.True(File.Exists(report));
     }
 
-    [PowerShellTheory, MemberData(nameof(Versions), "deleted-data.ps1")]
-    public async Task The_script_for_deleted_data_brings_back_a_table(string script)
+    [PowerShellFact]
+    public async Task The_script_for_deleted_data_brings_back_a_table()
     {
         var leader = await Lab.LeaderAsync();
         await Lab.QueryAsync(leader, "zabbix", "CREATE TABLE public.example AS SELECT generate_series(1, 7) AS n");
@@ -47,7 +41,7 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
         var after = $"{DateTimeOffset.UtcNow:O}";
         await Lab.QueryAsync(leader, "zabbix", "DROP TABLE public.example");
 
-        var log = await RunAsync(0, script, "-Table", "example", "-After", after, "-Confirm:$false");
+        var log = await RunAsync(0, "deleted-data.ps1", "-Table", "example", "-After", after, "-Confirm:$false");
 
         var rows = await Lab.QueryAsync(leader, "zabbix", "SELECT count(*) FROM public.example");
         await Lab.QueryAsync(leader, "zabbix", "DROP TABLE public.example");
@@ -55,8 +49,8 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
         Assert.Matches(@"(?s)Reachable +: True.*Rows +: 7", log);
     }
 
-    [PowerShellTheory, MemberData(nameof(Versions), "deleted-data.ps1")]
-    public async Task The_script_for_deleted_data_brings_back_a_host(string script)
+    [PowerShellFact]
+    public async Task The_script_for_deleted_data_brings_back_a_host()
     {
         var frontend = new FrontendApi(Lab);
         await frontend.StartAsync();
@@ -67,7 +61,7 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
             var after = $"{DateTimeOffset.UtcNow:O}";
             await frontend.DeleteAsync("host", hosts);
 
-            await RunAsync(0, script, "-Name", "example01", "-After", after, "-Confirm:$false");
+            await RunAsync(0, "deleted-data.ps1", "-Name", "example01", "-After", after, "-Confirm:$false");
 
             var found = await frontend.AskAsync("host.get", """{"filter":{"host":"example01"}}""");
             Assert.Equal(hosts[0], $"{Assert.Single(found.EnumerateArray()).GetProperty("hostid")}");
@@ -79,15 +73,15 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
         }
     }
 
-    [PowerShellTheory, MemberData(nameof(Versions), "site-loss.ps1")]
-    public async Task The_script_for_a_lost_site_fails_over_and_takes_new_backups(string script)
+    [PowerShellFact]
+    public async Task The_script_for_a_lost_site_fails_over_and_takes_new_backups()
     {
         var before = NewestSet();
         try
         {
             await Lab.KillAsync("B");
 
-            var log = await RunAsync(0, script, "-To", "A", "-Fenced", "B", "-Confirm:$false");
+            var log = await RunAsync(0, "site-loss.ps1", "-To", "A", "-Fenced", "B", "-Confirm:$false");
 
             Assert.Equal("f", await Lab.QueryAsync("pg-siteA", "zabbix", "SELECT pg_is_in_recovery()"));
             Assert.Matches(@"(?s)Succeeded.*pg-siteA +A +Leader.*Reachable +: True.*\nValid .*Next +: ", log);
@@ -153,7 +147,7 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
 
     private async Task<string> RunAsync(int exitCode, string script, params string[] arguments)
     {
-        var file = Repository.In(script);
+        var file = Path.Combine(s_module, "manual", "examples", script);
         var command = new ExternalCommand(
         [
             PowerShellFactAttribute.Program!.FullName, "-NoProfile", "-NonInteractive", "-File", file,

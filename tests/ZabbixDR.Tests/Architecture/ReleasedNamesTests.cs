@@ -2,26 +2,24 @@ using ZabbixDR.Tests.Hosting;
 
 namespace ZabbixDR.Tests.Architecture;
 
-/// <summary>Scripts depend on the names that releases published: see tests/Released.</summary>
+/// <summary>Scripts depend on the names of the last release: see tests/Released.</summary>
 public sealed class ReleasedNamesTests
 {
     private static readonly string s_folder = Path.Combine(ModuleSession.RepositoryRoot, "tests", "Released");
 
     [Fact]
-    public void Every_error_id_is_still_raised_unless_the_upgrade_notes_explain_it()
+    public void Every_error_id_is_still_raised_unless_the_changelog_explains_it()
     {
         // The compiler passes the name of the calling method as the last argument.
         var raised = Staged.Engine.Literals.Concat(Staged.Cmdlets.Literals)
             .Where(literal => literal.TakenBy is { ReturnType.Name: "DrException" })
             .Select(literal => literal.Text);
-        var retired = Exceptions("no-longer-raised.txt");
 
-        Assert.Equal(retired.Order(), Lines("error-ids.txt").Except(raised).Order());
-        Assert.All(retired, id => AssertExplained(id));
+        AssertRetired("no-longer-raised.txt", Lines("error-ids.txt").Except(raised));
     }
 
     [Fact]
-    public void Every_line_of_a_released_surface_still_holds_unless_the_upgrade_notes_explain_it()
+    public void Every_line_of_the_released_surface_still_holds_unless_the_changelog_explains_it()
     {
         using var session = ModuleSession.Open();
         var script = File.ReadAllText(Path.Combine(s_folder, "Get-Surface.ps1"));
@@ -30,12 +28,10 @@ public sealed class ReleasedNamesTests
             let lines = paragraph.Split('\n')
             from line in lines[1..]
             select $"{lines[0]} {line.Trim()}";
-        var retired = Exceptions("no-longer-offered.txt");
 
         var offered = session.Run(script, ModuleSession.Manifest).Require().As<string>();
 
-        Assert.Equal(retired.Order(), released.Except(offered).Order());
-        Assert.All(retired.Select(line => line.Split(' ')), words => AssertExplained(words[0], words[^1]));
+        AssertRetired("no-longer-offered.txt", released.Except(offered));
     }
 
     // These checks need nodes to run. An id is a literal, or a literal that is completed by another one or by a name.
@@ -59,7 +55,7 @@ public sealed class ReleasedNamesTests
     }
 
     [Fact]
-    public void Every_output_type_property_and_value_still_exists()
+    public void Every_output_type_property_and_value_still_exists_unless_the_changelog_explains_it()
     {
         const string Script =
             """
@@ -75,17 +71,27 @@ public sealed class ReleasedNamesTests
         var released = Lines("output.txt").Select(line => line.Split(' '))
             .SelectMany(words => words[1..].Select(name => $"{words[0]} {name}"));
 
-        Assert.Empty(released.Except(session.Run(Script).Output.Select(line => line.ToString())));
+        AssertRetired("no-longer-returned.txt", released.Except(session.Run(Script).Output.Select(line => $"{line}")));
     }
 
     private static IEnumerable<string> Lines(string list) => Files(list).SelectMany(File.ReadLines);
 
     private static string[] Files(string list) => Directory.GetFiles(s_folder, list, SearchOption.AllDirectories);
 
-    private static List<string> Exceptions(string list) => [.. Lines(list).Where(line => !line.StartsWith('#'))];
+    // The list has exactly the missing lines, and the changelog's table has a name of each.
+    private static void AssertRetired(string list, IEnumerable<string> missing)
+    {
+        var retired = Lines(list).Where(line => !line.StartsWith('#')).ToList();
+        var removed = File.ReadLines(Path.Combine(ModuleSession.RepositoryRoot, "CHANGELOG.md"))
+            .Where(line => line.StartsWith("| ", StringComparison.Ordinal))
+            .SelectMany(row => row.Split('|')[1].Split('`')).ToHashSet();
+        string[] changes =
+        [
+            .. retired.Except(missing).Select(line => $"- {line}"),
+            .. missing.Except(retired).Select(line => $"+ {line}"),
+        ];
 
-    private static void AssertExplained(params string[] names) => Assert.Contains(
-        Directory.GetFiles($"{ModuleSession.RepositoryRoot}/docs", "upgrading*.md", SearchOption.AllDirectories)
-            .SelectMany(File.ReadLines),
-        row => names.All(name => row.Contains($"`{name}`", StringComparison.Ordinal)));
+        Assert.True(changes.Length == 0, $"{list} differs:\n{string.Join('\n', changes)}");
+        Assert.All(retired, line => Assert.Contains(line.Split(' ', '.'), removed.Contains));
+    }
 }

@@ -23,7 +23,7 @@ public sealed class SurfaceTests
 
         Assert.True(
             changes.Length == 0,
-            $"Public names never change: scripts depend on them. Add a new one to {s_list} by hand.\n"
+            $"Scripts depend on public names. Change {s_list} by hand.\n"
                 + string.Join('\n', changes));
     }
 

@@ -40,7 +40,7 @@ public sealed class SingleServerCmdletTests : IDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("zabbixdr-single").FullName;
 
     public static TheoryData<string> Refused =>
-        new([.. s_needCluster, "New-DrPlan -EtcdFresh", "New-DrPlan -EtcdQuorum"]);
+        new([.. s_needCluster, "New-DrPlan { Restore-EtcdSnapshot -Fresh }", "New-DrPlan { Repair-EtcdQuorum }"]);
 
     [Fact]
     public void Each_cmdlet_is_in_exactly_one_list() => Assert.Equal(

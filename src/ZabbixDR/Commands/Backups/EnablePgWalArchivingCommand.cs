@@ -76,7 +76,6 @@ public sealed class EnablePgWalArchivingCommand : DeploymentCmdlet
     /// write. A limit below 1 minute also applies to each pgBackRest query. Default: 10 minutes.
     /// </summary>
     [Parameter]
-    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     [ValidateNotNull]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromMinutes(10);

@@ -102,7 +102,6 @@ public sealed class GetPgBackRestBackupCommand : NamedCmdlet
     /// answer is reported after 45 seconds, with the number of its repository.
     /// </summary>
     [Parameter]
-    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = PgBackRestClient.DefaultTimeLimit;
 

@@ -64,7 +64,6 @@ public sealed class InitializePgBackRestStanzaCommand : DeploymentCmdlet
     /// pgBackRest query. Default: 5 minutes.
     /// </summary>
     [Parameter]
-    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = InitializeStanza.DefaultTimeLimit;
 

@@ -79,7 +79,6 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
     /// answer is reported after 45 seconds, with the number of its repository.
     /// </summary>
     [Parameter]
-    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = PgBackRestClient.DefaultTimeLimit;
 

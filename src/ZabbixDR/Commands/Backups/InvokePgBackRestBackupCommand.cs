@@ -75,7 +75,6 @@ public sealed class InvokePgBackRestBackupCommand : DeploymentCmdlet
     /// time. Default: 24 hours.
     /// </summary>
     [Parameter]
-    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = BackupRequest.DefaultTimeLimit;
 
@@ -88,7 +87,6 @@ public sealed class InvokePgBackRestBackupCommand : DeploymentCmdlet
 
     /// <summary>Maximum time for -Wait, such as 4h; up to 49d. Default: 1 hour.</summary>
     [Parameter]
-    [Alias("WaitLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan WaitTimeout { get; set; } = TimeSpan.FromHours(1);
 

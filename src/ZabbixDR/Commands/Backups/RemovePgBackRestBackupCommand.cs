@@ -69,7 +69,6 @@ public sealed class RemovePgBackRestBackupCommand : DeploymentCmdlet
     /// Maximum time for one removal, such as 8h; up to 49d. More files need more time. Default: 4 hours.
     /// </summary>
     [Parameter]
-    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = ExpireRequest.DefaultTimeLimit;
 

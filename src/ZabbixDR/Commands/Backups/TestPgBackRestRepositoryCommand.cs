@@ -75,7 +75,6 @@ public sealed class TestPgBackRestRepositoryCommand : DeploymentCmdlet
     /// repository stays unknown. Default: 12 hours.
     /// </summary>
     [Parameter]
-    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = RepositoryCheck.DefaultTimeLimit;
 

@@ -30,7 +30,6 @@ public sealed class TestPgBackRestStanzaCommand : DeploymentCmdlet
 {
     /// <summary>Maximum time for one pgBackRest query, such as 30s; up to 49d. Default: 1 minute.</summary>
     [Parameter]
-    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = PgBackRestClient.DefaultTimeLimit;
 

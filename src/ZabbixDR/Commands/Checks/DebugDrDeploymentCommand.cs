@@ -48,7 +48,6 @@ public sealed class DebugDrDeploymentCommand : DeploymentCmdlet
     /// Default: 3 minutes.
     /// </summary>
     [Parameter]
-    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = DiagnosisRun.DefaultTimeLimit;
 

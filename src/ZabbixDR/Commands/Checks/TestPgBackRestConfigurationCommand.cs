@@ -36,7 +36,6 @@ public sealed class TestPgBackRestConfigurationCommand : ObservedNodesCmdlet
     /// answer is reported after 45 seconds, with the number of its repository.
     /// </summary>
     [Parameter]
-    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = PgBackRestClient.DefaultTimeLimit;
 

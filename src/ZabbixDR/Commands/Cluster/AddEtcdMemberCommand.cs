@@ -59,7 +59,6 @@ public sealed class AddEtcdMemberCommand : DeploymentCmdlet
     /// Larger databases need more time. Default: 10 minutes.
     /// </summary>
     [Parameter]
-    [Alias("TimeLimit")]
     [ValidateNotNull]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromMinutes(10);

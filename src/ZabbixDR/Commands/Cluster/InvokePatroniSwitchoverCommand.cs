@@ -45,7 +45,6 @@ public sealed class InvokePatroniSwitchoverCommand : DeploymentCmdlet
     /// write when it stops. Default: 5 minutes.
     /// </summary>
     [Parameter]
-    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     [ValidateNotNull]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromMinutes(5);

@@ -52,7 +52,6 @@ public sealed class ResetPatroniMemberCommand : DeploymentCmdlet
 
     /// <summary>Maximum wait, such as 4h; up to 49d. Larger databases need more time. Default: 2 hours.</summary>
     [Parameter]
-    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     [ValidateNotNull]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromHours(2);

@@ -50,7 +50,7 @@ public sealed class RestartPatroniMemberCommand : DeploymentCmdlet
     /// Maximum wait for each member, such as 30m; up to 49d. Allow more if PostgreSQL has much to write when it stops
     /// or to replay when it starts. Default: 10 minutes.
     /// </summary>
-    [Parameter, Alias("TimeLimit")]
+    [Parameter]
     [Duration(IsLimit = true), ValidateNotNull]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromMinutes(10);
 

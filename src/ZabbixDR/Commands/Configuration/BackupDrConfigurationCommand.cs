@@ -61,7 +61,7 @@ public sealed class BackupDrConfigurationCommand : StoreCmdlet
     /// Directory for the archive. It is created if it does not exist. Default: configuration.directory of the topology.
     /// </summary>
     [Parameter(Position = 0)]
-    [Alias("Path", "Destination")]
+    [Alias("Path")]
     [ValidateNotNullOrEmpty]
     public string? Directory { get; set; }
 

@@ -94,7 +94,7 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
     /// no name any more. A transaction that has deleted only sessions, escalations or second factors, as a recovery
     /// does, counts for its other tables only with -All.
     /// </summary>
-    [Parameter, Alias("Relation")]
+    [Parameter]
     [SupportsWildcards, ValidateNotNullOrEmpty]
     public string[]? Table { get; set; }
 
@@ -151,25 +151,25 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
     public string? Node { get; set; }
 
     /// <summary>Number of the repository, 1 to 256. Default: the one that has most of the WAL.</summary>
-    [Parameter, ValidateRange(1, 256), Alias("R", "Re")]
+    [Parameter, ValidateRange(1, 256)]
     public int? Repository { get; set; }
 
     /// <summary>Timeline whose WAL is read. Default: the newest.</summary>
     [Parameter]
-    [ValidateRange(1, int.MaxValue), Alias("Timel", "Timeli")]
+    [ValidateRange(1, int.MaxValue)]
     public int? Timeline { get; set; }
 
     /// <summary>
     /// Result of Invoke-PgRestoreDrill -Keep, for a time before the loss. Its catalogue has the names of what was
     /// dropped since.
     /// </summary>
-    [Parameter, Deserialized(typeof(PgRestoreDrill)), Alias("Na", "Nam")]
+    [Parameter, Deserialized(typeof(PgRestoreDrill))]
     public PgRestoreDrill? NamesFrom { get; set; }
 
     /// <summary>
     /// Maximum time to read the WAL, such as 4h; up to 49d. A longer time range needs more. Default: 1 hour.
     /// </summary>
-    [Parameter, Alias("TimeLimit")]
+    [Parameter]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromHours(1);
 

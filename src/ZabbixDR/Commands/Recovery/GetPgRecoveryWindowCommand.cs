@@ -52,7 +52,6 @@ public sealed class GetPgRecoveryWindowCommand : DeploymentCmdlet
     /// Maximum time to list one repository, such as 10m; up to 49d. More files need more time. Default: 5 minutes.
     /// </summary>
     [Parameter]
-    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromMinutes(5);
 

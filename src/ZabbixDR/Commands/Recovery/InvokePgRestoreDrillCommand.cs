@@ -75,7 +75,7 @@ public sealed class InvokePgRestoreDrillCommand : TargetCopyCmdlet
     /// <summary>
     /// Checks to leave out. Each one reads the whole database and takes longer for a larger database.
     /// </summary>
-    [Parameter, Alias("S")]
+    [Parameter]
     [ValidateSet(nameof(PgDrillSubject.Amcheck), nameof(PgDrillSubject.Checksums))]
     public PgDrillSubject[] Skip { get; set; } = [];
 

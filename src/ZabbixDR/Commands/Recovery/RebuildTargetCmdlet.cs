@@ -9,7 +9,6 @@ public abstract class RebuildTargetCmdlet : RunCmdlet
     /// Timeline to follow, if the archive ends in several timelines. Get-PgRecoveryWindow lists them.
     /// </summary>
     [Parameter]
-    [Alias("Ta", "Tar", "Targ", "Targe", "Target", "TargetT", "TargetTi", "TargetTim")]
     [ValidateRange(1, int.MaxValue)]
     public int? TargetTimeline { get; set; }
 
@@ -84,11 +83,9 @@ public abstract class RebuildTargetCmdlet : RunCmdlet
     /// <summary>A request with the target, the set and the repository.</summary>
     private protected ClusterRestoreRequest RequestFor(string? node)
     {
-        // Scripts may have -TargetTime as an abbreviation of -TargetTimeline.
-        int? timeline = ushort.TryParse(TargetTime, out var number) && number > 0 ? number : null;
-        return new ClusterRestoreRequest(node, timeline ?? TargetTimeline)
+        return new ClusterRestoreRequest(node, TargetTimeline)
         {
-            Time = timeline is null && TargetTime is not null ? Parse(TargetTime) : null,
+            Time = TargetTime is null ? null : Parse(TargetTime),
             Immediate = Immediate || InputObject is not null,
             Set = BackupSet ?? InputObject?.Label,
             Repository = Repository ?? InputObject?.Repository,

@@ -83,7 +83,6 @@ public sealed class RestoreDrClusterCommand : RebuildTargetCmdlet
     /// for each node, the newest one in configuration.directory that has its files.
     /// </summary>
     [Parameter, ArgumentCompleter(typeof(ConfigurationBackupCompleter)), ValidateNotNullOrEmpty]
-    [Alias("A")]
     public string? ArchivePath { get; set; }
 
     /// <summary>

@@ -85,7 +85,6 @@ public sealed class RestoreDrSiteCommand : RunCmdlet
     [Parameter]
     [ArgumentCompleter(typeof(ConfigurationBackupCompleter))]
     [ValidateNotNullOrEmpty]
-    [Alias("A")]
     public string? ArchivePath { get; set; }
 
     /// <summary>

@@ -129,7 +129,7 @@ public sealed class RestorePgPointInTimeCommand : PreparingRecoveryCmdlet
     /// Node to recover on. Default: the server that accepts writes, or the only one that is not fenced. This server is
     /// the primary afterwards.
     /// </summary>
-    [Parameter, ArgumentCompleter(typeof(NodeCompleter)), ValidateNotNullOrEmpty, Alias("N")]
+    [Parameter, ArgumentCompleter(typeof(NodeCompleter)), ValidateNotNullOrEmpty]
     public string? Node { get; set; }
 
     /// <summary>
@@ -143,7 +143,7 @@ public sealed class RestorePgPointInTimeCommand : PreparingRecoveryCmdlet
     /// Stops Zabbix and PostgreSQL before the restore, so that no more writes are made that the recovery undoes. The
     /// outage is then as long as the whole recovery.
     /// </summary>
-    [Parameter, Alias("St", "Sto", "Stop", "S")]
+    [Parameter]
     public SwitchParameter StopFirst { get; set; }
 
     /// <summary>
@@ -160,7 +160,7 @@ public sealed class RestorePgPointInTimeCommand : PreparingRecoveryCmdlet
     /// data directory that cannot be renamed. Stops the service first. The old data is then only on a cluster's
     /// standbys; a single server loses it.
     /// </summary>
-    [Parameter, Alias("In", "InP")]
+    [Parameter]
     public SwitchParameter InPlace { get; set; }
 
     /// <summary>
@@ -189,7 +189,7 @@ public sealed class RestorePgPointInTimeCommand : PreparingRecoveryCmdlet
     /// Recovers a single server even though it has a standby, which you then rebuild by hand. If commits wait for that
     /// standby, the recovery turns this off. A cluster does not need this switch: its replicas are rebuilt.
     /// </summary>
-    [Parameter, Alias("A", "Ac", "Acc", "Acce", "Accep", "Accept")]
+    [Parameter]
     public SwitchParameter AcceptStandbyRebuild { get; set; }
 
     /// <summary>

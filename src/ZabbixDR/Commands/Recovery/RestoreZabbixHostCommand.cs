@@ -89,7 +89,7 @@ public sealed class RestoreZabbixHostCommand : ZabbixUndoCmdlet
 
     /// <summary>Number of the transaction that deleted the hosts or unlinked the template, 3 or higher.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Xid", ValueFromPipelineByPropertyName = true)]
-    [Alias("Xid", "Ta", "Tar", "Targ", "Targe", "Target")]
+    [Alias("Xid")]
     [ValidateRange(3u, uint.MaxValue)]
     [PropertyOf(typeof(PgWalTransaction), typeof(ZabbixAuditEntry))]
     public uint TargetXid { get; set; }

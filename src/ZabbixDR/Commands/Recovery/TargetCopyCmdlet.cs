@@ -10,7 +10,6 @@ public abstract class TargetCopyCmdlet : RecoveryTargetCmdlet, ICopyParameters
     /// Node on which the copy is made. Default: the first suitable one: scratch nodes, then standbys, then the primary.
     /// </summary>
     [Parameter, ArgumentCompleter(typeof(NodeCompleter)), ValidateNotNullOrEmpty]
-    [Alias("N")]
     public string? Node { get; set; }
 
     /// <summary>
@@ -29,7 +28,7 @@ public abstract class TargetCopyCmdlet : RecoveryTargetCmdlet, ICopyParameters
     /// Time after which a copy is stopped and removed, counted from its start, such as 12h; up to 49d. Larger databases
     /// and more WAL need more time. Default: 24 hours.
     /// </summary>
-    [Parameter, Alias("TimeLimit"), Duration(IsLimit = true)]
+    [Parameter, Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = CopyRequest.DefaultTimeLimit;
 
     /// <summary>A request with the parameters, and with a target unless chance chooses one.</summary>

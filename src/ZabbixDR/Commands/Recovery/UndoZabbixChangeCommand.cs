@@ -77,7 +77,6 @@ public sealed class UndoZabbixChangeCommand : ZabbixUndoCmdlet
     /// Overwrites the fields that were changed again since. It does not suppress the confirmation prompt.
     /// </summary>
     [Parameter]
-    [Alias("F")]
     public SwitchParameter Force { get; set; }
 
     /// <summary>

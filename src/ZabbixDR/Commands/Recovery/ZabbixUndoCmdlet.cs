@@ -34,7 +34,7 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
     /// Renames a new host that has the technical name of one that comes back, as after autoregistration. It becomes
     /// NAME-new-ID in the same transaction, and keeps its items and values.
     /// </summary>
-    [Parameter, Alias("R", "Re")]
+    [Parameter]
     public SwitchParameter RenameNewHost { get; set; }
 
     /// <summary>Label of the backup set for the copy. Default: the last one before the transaction.</summary>
@@ -64,14 +64,14 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
     /// <summary>
     /// Number of processes for the restore of the copy, and for pg_amcheck in a drill, 1 to 999. Default: 1.
     /// </summary>
-    [Parameter, Alias("P", "Pr"), ValidateRange(1, 999)]
+    [Parameter, ValidateRange(1, 999)]
     public int Processes { get; set; } = 1;
 
     /// <summary>
     /// Time after which a copy is stopped and removed, counted from its start, such as 12h; up to 49d. Larger databases
     /// and more WAL need more time. Default: 24 hours.
     /// </summary>
-    [Parameter, Alias("TimeLimit"), Duration(IsLimit = true)]
+    [Parameter, Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = CopyRequest.DefaultTimeLimit;
 
     /// <summary>Short for -Verbose.</summary>

@@ -1,4 +1,3 @@
-using ZabbixDR.Compatibility;
 using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Pipeline;
@@ -36,18 +35,13 @@ namespace ZabbixDR.Commands.Runs;
 /// <seealso cref="InvokeDrPlanCommand"/>
 /// <seealso cref="Evidence.ExportDrRunbookCommand"/>
 /// <seealso href="about_ZabbixDR_Recovery"/>
-[Cmdlet(
-    VerbsCommon.New, "DrPlan",
-    SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low, DefaultParameterSetName = Braces)]
+[Cmdlet(VerbsCommon.New, "DrPlan", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low)]
 [OutputType(typeof(DrPlan))]
-public sealed class NewDrPlanCommand : PlanParametersCmdlet
+public sealed class NewDrPlanCommand : AsyncCmdlet
 {
-    private const string Braces = "Braces";
-
     /// <summary>Recovery command in braces.</summary>
-    [Parameter(Mandatory = true, Position = 0, ParameterSetName = Braces)]
+    [Parameter(Mandatory = true, Position = 0)]
     [ValidateNotNull]
-    [Alias("S")]
     public ScriptBlock? ScriptBlock { get; set; }
 
     /// <summary>File to save the plan to. Default: the plan is not saved.</summary>
@@ -57,11 +51,10 @@ public sealed class NewDrPlanCommand : PlanParametersCmdlet
 
     /// <summary>Replaces an existing file.</summary>
     [Parameter]
-    [Alias("F", "Fo", "For", "Forc")]
     public SwitchParameter Force { get; set; }
 
     /// <inheritdoc/>
-    protected override Task ProcessAsync(CancellationToken cancellation)
+    protected override Task EndAsync(CancellationToken cancellation)
     {
         var file = FileSystemPath(OutFile);
         if (file is not null)
@@ -77,14 +70,11 @@ public sealed class NewDrPlanCommand : PlanParametersCmdlet
 
     private DrPlan Plan()
     {
-        var (script, arguments) = ScriptBlock is null ? NamedCommand() : (ScriptBlock, []);
         using var made = new PlansOnly();
         try
         {
-            script.InvokeWithContext(
-                null,
-                [new PSVariable("WhatIfPreference", true), new PSVariable("ErrorActionPreference", "Stop")],
-                arguments);
+            ScriptBlock!.InvokeWithContext(
+                null, [new PSVariable("WhatIfPreference", true), new PSVariable("ErrorActionPreference", "Stop")]);
         }
         catch (RuntimeException refusal) when (refusal is not PipelineStoppedException)
         {

@@ -34,21 +34,10 @@ public sealed class RemoveDrLockCommand : DeploymentCmdlet
     [ValidateNotNullOrEmpty]
     public string Reason { get; set; } = "";
 
-    /// <summary>Removes nothing, and warns: a run takes no lease in etcd.</summary>
-    [Parameter(ValueFromPipelineByPropertyName = true)]
-    [Alias(nameof(DrLock.IsLease))]
-    public SwitchParameter Lease { get; set; }
-
     /// <inheritdoc/>
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
         var node = Deployment.Nodes.Get(Node);
-        if (Lease)
-        {
-            WriteWarning("This version takes no etcd lease. An earlier version's lease expires 30 s after its run.");
-            return;
-        }
-
         var held = await DeploymentLock.ReadAsync(node, cancellation);
         if (held.Run is null)
         {

@@ -68,7 +68,6 @@ public sealed class ResumeDrRunCommand : RunCmdlet
     /// ended before the last commit.
     /// </summary>
     [Parameter]
-    [Alias("A", "Ac", "Acc", "Acce", "Accep", "Accept")]
     public SwitchParameter AcceptLoss { get; set; }
 
     /// <summary>

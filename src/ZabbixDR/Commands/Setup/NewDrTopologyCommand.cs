@@ -116,7 +116,6 @@ public sealed class NewDrTopologyCommand : AccessCmdlet
     /// <summary>SSH port of this node, 1 to 65535. Default: as in ssh_config(5).</summary>
     [Parameter(ParameterSetName = "Discover")]
     [ValidateRange(1, 65535)]
-    [Alias("S")]
     public int? SshPort { get; set; }
 
     /// <summary>

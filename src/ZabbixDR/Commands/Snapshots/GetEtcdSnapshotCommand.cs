@@ -57,17 +57,6 @@ public sealed class GetEtcdSnapshotCommand : NamedCmdlet
     protected override string[]? Given => Name;
 
     /// <inheritdoc/>
-    protected override Task ProcessAsync(CancellationToken cancellation)
-    {
-        if (Directory is null && !MyInvocation.ExpectingInput && Name is [var only] && IsDirectory(only))
-        {
-            (Directory, Name) = (only, null);
-        }
-
-        return base.ProcessAsync(cancellation);
-    }
-
-    /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
         var folder = Deployment.Etcd.SnapshotDirectory(Directory is null ? null : FileSystemPath(Directory));
@@ -89,19 +78,6 @@ public sealed class GetEtcdSnapshotCommand : NamedCmdlet
         var files = StoredBackups.NewestFirst(kept.Concat(others));
         var named = Names.Choose(files, NamesOf, name => WriteFailure(SnapshotStore.EtcdSnapshotMissing(name)));
         WriteObject(named, enumerateCollection: true);
-    }
-
-    private bool IsDirectory(string name)
-    {
-        try
-        {
-            return System.IO.Directory.Exists(FileSystemPath(name));
-        }
-        catch (SessionStateException)
-        {
-            // PowerShell has taken the text before a colon for a drive.
-            return false;
-        }
     }
 
     private static IEnumerable<string?> NamesOf(EtcdSnapshotFile file) => [Path.GetFileName(file.Path), file.Path];

@@ -50,7 +50,7 @@ public sealed class SaveEtcdSnapshotCommand : StoreCmdlet
 
     /// <summary>Existing directory for the file. Default: etcd.snapshots.directory of the topology.</summary>
     [Parameter]
-    [Alias("Path", "Destination")]
+    [Alias("Path")]
     [ValidateNotNullOrEmpty]
     public string? Directory { get; set; }
 

@@ -28,7 +28,6 @@ public abstract class BackupMarkCmdlet : DeploymentCmdlet
 
     /// <summary>Maximum time for one pgBackRest command, such as 30s; up to 49d. Default: 1 minute.</summary>
     [Parameter]
-    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = PgBackRestClient.DefaultTimeLimit;
 

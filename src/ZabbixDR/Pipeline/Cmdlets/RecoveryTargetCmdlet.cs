@@ -11,20 +11,19 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = "Time")]
     [Moment]
     [ValidateNotNullOrEmpty]
-    [Alias("Time", "TargetT", "TargetTi", "TargetTim")]
+    [Alias("Time")]
     public virtual string TargetTime { get; set; } = "";
 
     /// <summary>Time zone of -TargetTime if it has no offset, such as Europe/Berlin.</summary>
     [Parameter(ParameterSetName = "Time")]
     [ArgumentCompleter(typeof(TimeZoneCompleter))]
     [ValidateNotNullOrEmpty]
-    [Alias("Ti", "Tim")]
     public string? TimeZone { get; set; }
 
     /// <summary>LSN (WAL position) to recover to, as PostgreSQL writes it: 0/1F000028.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Lsn")]
     [Form(TextForm.WalPosition)]
-    [Alias("Lsn", "L")]
+    [Alias("Lsn")]
     public string TargetLsn { get; set; } = "";
 
     /// <summary>
@@ -48,7 +47,6 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
 
     /// <summary>Recovers to the end of the backup, where the set first becomes consistent.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Immediate")]
-    [Alias("I")]
     public SwitchParameter Immediate { get; set; }
 
     /// <summary>
@@ -76,7 +74,6 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     [Parameter(ParameterSetName = "Time")]
     [Parameter(ParameterSetName = "Lsn")]
     [Parameter(ParameterSetName = "Xid")]
-    [Alias("E", "Ex", "Exc", "Excl", "Exclu")]
     public virtual SwitchParameter Exclusive { get; set; }
 
     /// <summary>
@@ -100,17 +97,9 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     [ValidateRange(1, int.MaxValue)]
     public int? TargetTimeline { get; set; }
 
-    /// <summary>The same as -TargetTimeline, but never taken from a piped object.</summary>
-    [Parameter]
-    [ValidateRange(1, int.MaxValue)]
-    [Alias("Timel", "Timeli")]
-    public int? Timeline { get; set; }
-
     /// <inheritdoc/>
     protected sealed override Task ProcessAsync(CancellationToken cancellation)
     {
-        // -Timeline is no alias, because it would then take the timeline on which a piped backup set was made.
-        TargetTimeline = Timeline ?? TargetTimeline;
         CheckPipedTarget();
         return ProcessTargetAsync(cancellation);
     }

@@ -13,7 +13,6 @@ public abstract class RepositoryMountCmdlet : ChangedNodesCmdlet
 
     /// <summary>Maximum time to mount or unmount one repository, such as 5m; up to 49d. Default: 3 minutes.</summary>
     [Parameter]
-    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = MountRepository.DefaultTimeLimit;
 

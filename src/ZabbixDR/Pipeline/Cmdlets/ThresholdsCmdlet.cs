@@ -54,7 +54,6 @@ public abstract class ThresholdsCmdlet : DeploymentCmdlet
     /// minute.
     /// </summary>
     [Parameter]
-    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = CheckThresholds.DefaultTimeLimit;
 

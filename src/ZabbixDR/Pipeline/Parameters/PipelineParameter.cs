@@ -62,11 +62,9 @@ internal sealed class PipelineParameter
         Types.Contains(piped.ModelType()) || HasProperty(piped) || Converts(piped, engine);
 
     // A property that the user has made says what they mean. One of our results may have the same name by chance.
-    // So may any object, with an alias that only keeps an abbreviation: a file has a Target.
     private bool HasProperty(PSObject piped) =>
         _sets.Any(set => set.ValueFromPipelineByPropertyName)
-        && All<AliasAttribute>().SelectMany(alias => alias.AliasNames)
-            .Where(alias => !Property.Name.StartsWith(alias, StringComparison.Ordinal)).Append(Property.Name)
+        && All<AliasAttribute>().SelectMany(alias => alias.AliasNames).Append(Property.Name)
             .Any(name => piped.Properties[name] is not null && piped.ModelType()?.GetProperty(name) is null);
 
     private bool Converts(PSObject piped, EngineIntrinsics engine)

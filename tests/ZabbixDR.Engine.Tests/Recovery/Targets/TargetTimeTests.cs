@@ -41,6 +41,7 @@ public sealed class TargetTimeTests
     [InlineData("2026-03-29 02:30:00", "Europe/Berlin", "TargetTimeAmbiguous")]
     [InlineData("2026-10-25 02:30:00", "Europe/Berlin", "TargetTimeAmbiguous")]
     [InlineData("03/14/2026 02:45", null, "TargetTimeWithoutOffset")]
+    [InlineData("3", null, "TargetTimeUnreadable")]
     [InlineData("2026-02-30 02:45:12Z", null, "TargetTimeUnreadable")]
     [InlineData("2026-03-14 02:45:12+15", null, "TargetTimeUnreadable")]
     public void What_is_not_one_moment_is_refused(string text, string? zone, string error) =>

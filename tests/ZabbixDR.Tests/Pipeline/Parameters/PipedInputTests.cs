@@ -77,6 +77,23 @@ public sealed class PipedInputTests
         Assert.Equal("here-1", Assert.Single(session.Run(script).Output).Properties["Name"].Value);
     }
 
+    // The topology has no services. The error tells that the input was bound.
+    [Theory]
+    [InlineData("[pscustomobject]@{ Candidate = 'here-1' } | Invoke-PatroniSwitchover -WhatIf", "SectionMissing")]
+    [InlineData("[pscustomobject]@{ Member = 'here-1' } | Save-EtcdSnapshot -Directory /none", "SectionMissing")]
+    [InlineData("[pscustomobject]@{ Endpoint = 'here-1' } | Save-EtcdSnapshot", "SectionMissing")]
+    [InlineData("[pscustomobject]@{ Node = 'here-1' } | Remove-EtcdMember -WhatIf", "SectionMissing")]
+    [InlineData("Get-DrLock | Remove-EtcdMember -WhatIf", "ParameterArgumentTransformationError")]
+    [InlineData("[pscustomobject]@{ Repository = 2 } | Get-PgBackRestBackup", "SectionMissing")]
+    [InlineData("[pscustomobject]@{ Id = 'none' } | Resume-DrRun -WhatIf", "RunNotFound")]
+    public void An_object_of_the_user_binds_by_the_name_of_its_property(string script, string error)
+    {
+        using var topology = new TopologyFile();
+        using var session = ModuleSession.Open(topology.Path);
+
+        Assert.Equal(error, session.Run(script).SingleError.FullyQualifiedErrorId.Split(',')[0]);
+    }
+
     // The errors tell what was understood: the newest archive, this archive, or neither.
     [Theory]
     [InlineData("'here-1'", "ConfigurationArchiveMissing")]

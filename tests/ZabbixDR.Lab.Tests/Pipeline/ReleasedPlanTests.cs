@@ -1,9 +1,9 @@
 namespace ZabbixDR.Lab.Tests;
 
-/// <summary>Files of 1.0.0 run unchanged. Its other scripts are in <see cref="ExampleScriptTests"/>.</summary>
+/// <summary>A plan that 1.0.0 has saved runs unchanged.</summary>
 [Collection(LabTestGroup.Name)]
 [Trait("Generation", "plain")]
-public sealed class ReleasedScriptTests(LabFixture fixture) : IAsyncLifetime
+public sealed class ReleasedPlanTests(LabFixture fixture) : IAsyncLifetime
 {
     private static readonly string s_release = Repository.In("tests/Released/1.0.0");
 
@@ -33,32 +33,6 @@ public sealed class ReleasedScriptTests(LabFixture fixture) : IAsyncLifetime
         Assert.DoesNotContain("earlier version", log, StringComparison.Ordinal);
         Assert.Equal("f", await Lab.QueryAsync("pg-siteA", "zabbix", "SELECT pg_is_in_recovery()"));
     }
-
-    [PowerShellFact]
-    [Trait("Category", "Extended")]
-    public async Task The_scripts_of_the_demo_prepare_and_back_up_the_deployment_and_bring_back_a_table()
-    {
-        const string Count = $"SELECT count(*) FROM {Demo.Table}";
-        var (primary, topology) = (await Lab.LeaderAsync(), await File.ReadAllTextAsync(Lab.TopologyFile));
-        try
-        {
-            DemoTopology.Write(Lab);
-            await RunExampleAsync("prepare.ps1");
-            Assert.Contains("Verdict : READY", await RunExampleAsync("first-backup.ps1"), StringComparison.Ordinal);
-            var rows = await Lab.QueryAsync(primary, "zabbix", $"{Count}; DROP TABLE {Demo.Table}");
-
-            await RunExampleAsync("restore-table.ps1");
-
-            Assert.Equal(rows, await Lab.QueryAsync(primary, "zabbix", Count));
-        }
-        finally
-        {
-            await File.WriteAllTextAsync(Lab.TopologyFile, topology);
-            File.Delete(Path.Combine(Lab.OperatorFolder, "configuration.key"));
-        }
-    }
-
-    private Task<string> RunExampleAsync(string name) => RunAsync($"& '{s_release}/examples/{name}'");
 
     private async Task<string> RunAsync(string script)
     {

@@ -1,6 +1,6 @@
 using ZabbixDR.Tests.Hosting;
 
-namespace ZabbixDR.Tests.Compatibility;
+namespace ZabbixDR.Tests.Runs;
 
 /// <summary>
 /// Approvals with the real ssh-keygen. The plan has no request, so PlanOutdated shows that its approvals were accepted.
