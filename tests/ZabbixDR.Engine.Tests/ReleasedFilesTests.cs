@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Checks.Management;
-using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
@@ -11,6 +10,7 @@ using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Approval;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;
+using ZabbixDR.Engine.Runs.Migrations;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Schedules;
 using ZabbixDR.Engine.Tests.Configuration;
@@ -137,20 +137,28 @@ public sealed class ReleasedFilesTests
         Collect(typeof(JournalLine), types);
         var released = Lines(file).Select(line => line.Split(' ')).ToDictionary(words => words[0], words => words[1..]);
 
-        Assert.All(released, entry =>
+        // A migration replaces or adds these.
+        string[] migrated =
+        [
+            "VerifyLastCommit", "DrPlan.inputs", "DrPlanStep.kind", "DrPlanStep.arguments", "JoinMember.settings",
+            "ForceNewCluster.settings",
+        ];
+
+        Assert.All(released.ExceptBy(migrated, entry => entry.Key), entry =>
         {
             var type = Assert.Single(types, one => one.Name == entry.Key);
             var properties = RunJson.Line.GetTypeInfo(type).Properties.Where(one => one.Set is not null).ToList();
-            Assert.Empty(entry.Value.Except(type.IsEnum ? type.GetEnumNames() : properties.Select(one => one.Name)));
+            var lost = entry.Value.Except(type.IsEnum ? type.GetEnumNames() : properties.Select(one => one.Name));
             var required = properties.Where(one => one.IsRequired).Select(one => one.Name);
-            Assert.Empty(required.Except(entry.Value).Except(released[nameof(DrPlanStep)]));
+            var added = required.Except(entry.Value).Except(released[nameof(DrPlanStep)]);
+            Assert.Empty(lost.Concat(added).Select(name => $"{entry.Key}.{name}").Except(migrated));
         });
     }
 
     [ProgramFact("ssh-keygen")]
     public async Task The_signature_of_an_approved_plan_is_still_valid()
     {
-        var saved = AnyPlanFile.Read(PathOf("1.0.0/approval/EtcdRestore.json"));
+        var saved = SavedPlan.Read(PathOf("1.0.0/approval/EtcdRestore.json"));
         var approval = Assert.Single(saved.Approvals);
         var message = PlanApproval.Message(saved.Content, approval.At);
 
@@ -224,6 +232,15 @@ public sealed class ReleasedFilesTests
     {
         switch (written)
         {
+            case JsonObject plan when plan.Remove("inputs", out var inputs):
+                AssertKept(inputs, read?["request"]?["inputs"]);
+                AssertKept(plan, read);
+                break;
+            case JsonObject step when $"{step["type"]}" == "VerifyLastCommit" && step.Remove("file", out var file):
+                Assert.Equal($"{file}", $"{read?["saved"]}/last-commit");
+                step["type"] = "CheckRecoveredData";
+                AssertKept(step, read);
+                break;
             case JsonObject properties:
                 Assert.All(properties.Select(one => one.Key), name => AssertKept(properties[name], read?[name]));
                 break;

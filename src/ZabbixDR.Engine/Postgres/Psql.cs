@@ -67,7 +67,7 @@ internal sealed partial record Psql(PostgresSettings Server, params string[] Sta
     public static Psql OnCluster(PostgresSettings server, params string[] statements) =>
         new(server with { Database = MaintenanceDatabase }, statements);
 
-    /// <summary>The command for the arguments in a plan, which an earlier release may have made.</summary>
+    /// <summary>The command for the arguments in a plan.</summary>
     public static ChangingCommand Stored(string user, IEnumerable<string> arguments) =>
         new(Program, [.. arguments]) { User = user };
 
@@ -77,16 +77,13 @@ internal sealed partial record Psql(PostgresSettings Server, params string[] Sta
 
     /// <summary>
     /// An observing command passes no lock, and is repeated after a lost connection. So the server must refuse its
-    /// writes. The plans of early releases have a plain name in place of a connection string.
+    /// writes.
     /// </summary>
     public static string[] ForReading(string[] arguments) =>
     [
-        .. arguments.Select((word, index) => (arguments.ElementAtOrDefault(index - 1), word.Contains('=')) switch
-        {
-            ("-d", true) => word.Replace(ReadWrite, ReadOnly, StringComparison.Ordinal),
-            ("-d", false) => $"dbname='{Escape(word)}' options='-c{ReadOnly}'",
-            _ => word,
-        }),
+        .. arguments.Select((word, index) => arguments.ElementAtOrDefault(index - 1) == "-d"
+            ? word.Replace(ReadWrite, ReadOnly, StringComparison.Ordinal)
+            : word),
     ];
 
     /// <summary>The arguments for another program's login. libpq-login.py depends on their order.</summary>

@@ -1,4 +1,3 @@
-using System.Reflection;
 using System.Text.Encodings.Web;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -25,21 +24,8 @@ internal static class RunJson
         Converters = { new JsonStringEnumConverter() },
         Encoder = isIndented ? JavaScriptEncoder.UnsafeRelaxedJsonEscaping : null,
         WriteIndented = isIndented,
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { NameTypes, OmitComputed } },
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { NameTypes } },
     };
-
-    // A step with a type of its own computes these from its other properties.
-    private static void OmitComputed(JsonTypeInfo info)
-    {
-        var computed = info.Properties.Where(property => info.Type != typeof(DrPlanStep)
-            && property.AttributeProvider is MemberInfo member
-            && member.DeclaringType == typeof(DrPlanStep)
-            && member.Name is nameof(DrPlanStep.Kind) or nameof(DrPlanStep.Arguments));
-        foreach (var property in computed.ToList())
-        {
-            info.Properties.Remove(property);
-        }
-    }
 
     private static void NameTypes(JsonTypeInfo info)
     {

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;
+using ZabbixDR.Engine.Runs.Migrations;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Runs;

@@ -2,7 +2,7 @@ namespace ZabbixDR;
 
 /// <summary>The steps of a recovery in order, and the facts on which they are based. Exactly these steps run.</summary>
 [TypeData(nameof(Id), nameof(Title), nameof(Loses), nameof(Steps), SerializationDepth = 3)]
-public sealed partial record DrPlan
+public sealed record DrPlan
 {
     /// <summary>
     /// The id of the run: its time in UTC and a random suffix, so that two hosts never create the same id.
@@ -32,10 +32,7 @@ public sealed partial record DrPlan
     /// <summary>The version of the module.</summary>
     public required string ModuleVersion { get; init; }
 
-    /// <summary>
-    /// The request from which the plan was created. Null in a journal of the first format: you can read that run, but
-    /// not resume it.
-    /// </summary>
+    /// <summary>The request from which the plan was created.</summary>
     public DrPlanRequest? Request { get; init; }
 
     /// <summary>

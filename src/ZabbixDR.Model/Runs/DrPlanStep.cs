@@ -2,7 +2,7 @@ namespace ZabbixDR;
 
 /// <summary>A step of a plan.</summary>
 [TypeData(nameof(Id), nameof(Node), nameof(What), nameof(Commands))]
-public partial record DrPlanStep
+public record DrPlanStep
 {
     /// <summary>The name of the step, unique in the plan: letters, digits and hyphens.</summary>
     public required string Id { get; init; }

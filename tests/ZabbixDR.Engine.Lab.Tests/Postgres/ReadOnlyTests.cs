@@ -17,7 +17,7 @@ public sealed class ReadOnlyTests(EngineLabFixture fixture)
         var calls = new[]
         {
             write.ToObserving(),
-            Psql.StoredQuery(server.User, ["-p", $"{server.Port}", "-d", "postgres", "-c", Write]),
+            Psql.StoredQuery(server.User, write.Arguments),
             AsOwner($"{Write};").ToObserving(),
         };
 

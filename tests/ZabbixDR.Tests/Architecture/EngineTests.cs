@@ -74,7 +74,8 @@ public sealed class EngineTests
     {
         string[] allowed =
         [
-            "Runs", "Runs.Plans", "Recovery.PointInTime", "Recovery.EtcdRestore.Steps", "Recovery.Steps.Configuration",
+            "Runs", "Runs.Plans", "Runs.Migrations", "Recovery.PointInTime", "Recovery.EtcdRestore.Steps",
+            "Recovery.Steps.Configuration",
         ];
 
         var advising = Staged.Engine.Literals

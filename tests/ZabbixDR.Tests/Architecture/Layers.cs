@@ -21,7 +21,7 @@ internal static class Layers
         ["Snapshots"],
         ["Backups"],
         ["Recovery", "Schedules"],
-        ["Setup", "Compatibility"],
+        ["Setup"],
 
         // These are in the project ZabbixDR.Engine.Assessment.
         ["Checks"],

@@ -34,7 +34,7 @@ internal sealed record RestartService : NodeStep
 
     public required string Run { get; init; }
     public required string Unit { get; init; }
-    public new required ServiceKind Kind { get; init; }
+    public required ServiceKind Kind { get; init; }
     private string Mark => $"{RunJournals.NodeFolder}/{Run}.{Unit}.restarted";
 
     public static RestartService Plan(INode node, ServiceToRestart service, string run) =>

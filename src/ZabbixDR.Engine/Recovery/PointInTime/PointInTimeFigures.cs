@@ -20,23 +20,8 @@ internal sealed class PointInTimeFigures(PointInTimeRequest request, RunHistory 
     private readonly RunTimes _times = new(history);
 
     /// <summary>The timeline that the cluster has left; null if the journal does not tell.</summary>
-    public int? OldTimeline
-    {
-        get
-        {
-            if (int.TryParse(_times.Fact(VerifyPrimaryUnchanged.Timeline), CultureInfo.InvariantCulture, out var last))
-            {
-                return last;
-            }
-
-            // In the journals of earlier versions, only the name of the archived segment has it.
-            var archived = Plan.First<ArchiveCurrentWal>() is { } step ? history.Last(step)?.Detail : null;
-            var digits = archived is { Length: > 8 } ? archived[..8] : "";
-            return int.TryParse(digits, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var named)
-                ? named
-                : CurrentTimeline;
-        }
-    }
+    public int? OldTimeline =>
+        Number(VerifyPrimaryUnchanged.Timeline) ?? Number(ArchiveCurrentWal.Timeline) ?? CurrentTimeline;
 
     private DrPlan Plan => history.Plan;
 
@@ -98,6 +83,9 @@ internal sealed class PointInTimeFigures(PointInTimeRequest request, RunHistory 
             RecoveryTime = recoveryTime,
         };
     }
+
+    private int? Number(string fact) =>
+        int.TryParse(_times.Fact(fact), CultureInfo.InvariantCulture, out var number) ? number : null;
 
     // If archiving has failed, the end of the archive is not the end of the old primary's WAL. And the time of its stop
     // is by another clock than its commits, so only the time of its last commit can show that nothing is lost.

@@ -11,19 +11,12 @@ public static class PlanApprovals
     /// <summary>Throws unless the plan can be approved with this topology.</summary>
     /// <returns>The path of the allowed signers file.</returns>
     /// <exception cref="DrException">
-    /// <c>PlanOfAnotherDeployment</c>, <c>ApprovalNotConfigured</c>, <c>AllowedSignersMissing</c>,
-    /// <c>PlanFileInvalid</c>.
+    /// <c>PlanOfAnotherDeployment</c>, <c>ApprovalNotConfigured</c>, <c>AllowedSignersMissing</c>.
     /// </exception>
     public static string RequireSigners(DrTopology topology, SavedPlan saved)
     {
         PlanControl.RequireSameDeployment(topology, saved.Plan);
         var allowed = topology.Approval?.AllowedSigners ?? throw ApprovalNotConfigured(topology);
-        if (saved.IsJson)
-        {
-            using var document = JsonDocument.Parse(saved.Content);
-            RequireSingleKeys(document.RootElement, saved.Path);
-        }
-
         return File.Exists(allowed) ? allowed : throw AllowedSignersMissing(allowed);
     }
 
@@ -111,22 +104,6 @@ public static class PlanApprovals
     /// <summary>Whether a principal has made a plan: both have the same name before the at sign.</summary>
     public static bool IsMaker(DrPlan plan, string principal) =>
         string.Equals(principal.Split('@')[0], plan.CreatedBy.Split('@')[0], StringComparison.OrdinalIgnoreCase);
-
-    // Of two values for one key, the reviewer might read the first, and the module would use the last.
-    private static void RequireSingleKeys(JsonElement element, string path)
-    {
-        List<JsonProperty> properties = element.ValueKind == JsonValueKind.Object ? [.. element.EnumerateObject()] : [];
-        if (properties.GroupBy(one => one.Name).FirstOrDefault(same => same.Count() > 1) is { } twice)
-        {
-            throw PlanFile.PlanFileInvalid(path, new InvalidDataException($"it has the key {twice.Key} twice"));
-        }
-
-        List<JsonElement> items = element.ValueKind == JsonValueKind.Array ? [.. element.EnumerateArray()] : [];
-        foreach (var inner in items.Concat(properties.Select(one => one.Value)))
-        {
-            RequireSingleKeys(inner, path);
-        }
-    }
 
     private static async Task VerifyAsync(
         string? allowed, SavedPlan saved, PlanApproval approval, CancellationToken cancellation)

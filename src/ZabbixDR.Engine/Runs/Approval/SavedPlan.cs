@@ -5,15 +5,13 @@ namespace ZabbixDR.Engine.Runs.Approval;
 /// <summary>A plan file: the plan, and then its approvals.</summary>
 public sealed class SavedPlan
 {
-    private SavedPlan(string path, byte[] file, Func<byte[], DrPlan?> readOlder)
+    private SavedPlan(string path, byte[] file)
     {
         // No line of a plan is this mark, so the first one ends the plan.
         var mark = file.AsSpan().IndexOf("\n---\n"u8);
         var content = mark < 0 ? file : file[..(mark + 1)];
         Path = path;
-        var older = readOlder(content);
-        IsJson = older is null;
-        Plan = older ?? PlanFile.Parse(content);
+        Plan = PlanFile.Parse(content);
         Approvals = PlanApproval.ReadAll(file[content.Length..]);
         Content = content is [.., (byte)'\n'] ? content : [.. content, (byte)'\n'];
     }
@@ -23,17 +21,16 @@ public sealed class SavedPlan
 
     public DrPlan Plan { get; }
 
-    internal bool IsJson { get; }
-
     /// <summary>The bytes of the plan, which an approval signs.</summary>
     internal byte[] Content { get; }
 
     /// <summary>The approvals, oldest first. They are not verified yet.</summary>
     internal IReadOnlyList<PlanApproval> Approvals { get; }
 
-    /// <param name="readOlder">Reads a plan in an older format than JSON, and returns null for any other.</param>
-    internal static SavedPlan Read(string path, Func<byte[], DrPlan?> readOlder) =>
-        PlanFile.Read(path, file => new SavedPlan(path, file, readOlder));
+    /// <exception cref="DrException">
+    /// <c>PlanFileInvalid</c>, <c>RunbookUnknown</c>, <c>PlanInputMissing</c>, and those of the file system.
+    /// </exception>
+    public static SavedPlan Read(string path) => PlanFile.Read(path, file => new SavedPlan(path, file));
 
     /// <summary>Writes the file again, with one more approval.</summary>
     internal void Add(PlanApproval approval) => PlanFile.Write(

@@ -10,7 +10,7 @@ internal sealed class RunTimes(RunHistory history)
 
     private DateTimeOffset Start => history.Lines[0].At;
 
-    // The primary's own times are compared with it. The journals of earlier versions lack the difference.
+    // The primary's own times are compared with it. Without a measured difference, the clocks count as equal.
     private DateTimeOffset StartOnPrimary =>
         Start + (Time(PrimaryTimes.Now) - Time(PrimaryTimes.Answered) ?? TimeSpan.Zero);
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using ZabbixDR.Engine.Runs.Migrations;
 
 namespace ZabbixDR.Engine.Runs.Journals;
 
@@ -88,7 +89,7 @@ internal sealed record JournalLine
             {
                 if (!known.TryGetValue(lines[index], out var line))
                 {
-                    line = JsonSerializer.Deserialize<JournalLine>(lines[index], RunJson.Line)
+                    line = JsonSerializer.Deserialize<JournalLine>(Upgrade.Line(lines[index]), RunJson.Line)
                         ?? throw new JsonException("it is null");
                     known[lines[index]] = line = line with { Text = lines[index] };
                 }

@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Runs.Migrations;
+
 namespace ZabbixDR.Engine.Runs.Plans;
 
 /// <summary>Stores plans as readable JSON files.</summary>
@@ -50,13 +52,9 @@ public static class PlanFile
     }
 
     /// <exception cref="JsonException">It is not a plan.</exception>
-    internal static DrPlan Parse(byte[] content)
-    {
-        // The reader of a stream skips the byte order mark of an editor.
-        using var stream = new MemoryStream(content);
-        return JsonSerializer.Deserialize<DrPlan>(stream, RunJson.Readable)
+    internal static DrPlan Parse(byte[] content) =>
+        Upgrade.Plan(content).Deserialize<DrPlan>(RunJson.Readable)
             ?? throw new JsonException("the file contains no plan");
-    }
 
     internal static void Write(string path, byte[] content, bool replace)
     {
@@ -81,7 +79,7 @@ public static class PlanFile
         "Specify another file, or replace this one with -Force.");
 
     /// <error>The file is not a valid plan.</error>
-    internal static DrException PlanFileInvalid(string path, Exception cause) => DrException.Of(
+    private static DrException PlanFileInvalid(string path, Exception cause) => DrException.Of(
         DrErrorKind.InvalidData,
         null,
         $"Reading the plan {path}",

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Runs.Approval;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Pipeline;
@@ -48,7 +47,7 @@ public sealed class ApproveDrPlanCommand : DeploymentCmdlet
     /// <inheritdoc/>
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
-        var saved = AnyPlanFile.Read(FileSystemPath(Path));
+        var saved = SavedPlan.Read(FileSystemPath(Path));
         var plan = saved.Plan;
         PlanApprovals.RequireSigners(Deployment.Topology, saved);
         var columns = Terminal.ColumnsOf(Host);
@@ -67,6 +66,6 @@ public sealed class ApproveDrPlanCommand : DeploymentCmdlet
             WriteWarning($"You ({principal}) made this plan. It also needs the approval of another person.");
         }
 
-        WriteObject(FormerInputs.WithInputs(plan));
+        WriteObject(plan);
     }
 }

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Runs.Approval;
 using ZabbixDR.Engine.Runs.Plans;
 
@@ -73,7 +72,7 @@ public sealed class InvokeDrPlanCommand : RunCmdlet
             return Plan;
         }
 
-        var file = AnyPlanFile.Read(FileSystemPath(Path));
+        var file = SavedPlan.Read(FileSystemPath(Path));
         if (await PlanApprovals.RequireAsync(Deployment.Topology, file, cancellation) is { } warning)
         {
             WriteWarning(warning);

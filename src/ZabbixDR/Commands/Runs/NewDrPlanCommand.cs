@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Pipeline;
 
@@ -64,7 +63,7 @@ public sealed class NewDrPlanCommand : AsyncCmdlet
 
         var plan = Plan();
         var isSaved = file is not null && Ask(() => ShouldProcess(file, "Write plan"));
-        WriteObject(FormerInputs.WithInputs(isSaved ? PlanFile.Save(plan, file!, Force) : plan));
+        WriteObject(isSaved ? PlanFile.Save(plan, file!, Force) : plan);
         return Task.CompletedTask;
     }
 

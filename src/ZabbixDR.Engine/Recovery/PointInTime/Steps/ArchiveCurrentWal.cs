@@ -12,6 +12,9 @@ namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
 /// </summary>
 internal sealed record ArchiveCurrentWal : NodeStep
 {
+    /// <summary>The fact with the timeline of the archived segment.</summary>
+    public const string Timeline = "archived.timeline";
+
     // Older segments are archived first, so this takes as long as the archive needs to catch up.
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(15);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
@@ -91,7 +94,10 @@ internal sealed record ArchiveCurrentWal : NodeStep
                 .Lines;
             if (ArchivedWal.IsIn(segment, waiting))
             {
-                _look = StepState.Done($"{segment} is archived, with a commit at {time}Z");
+                _look = StepState.Done($"{segment} is archived, with a commit at {time}Z") with
+                {
+                    Facts = new Dictionary<string, string> { [Timeline] = $"{Convert.ToInt32(segment[..8], 16)}" },
+                };
                 return true;
             }
 

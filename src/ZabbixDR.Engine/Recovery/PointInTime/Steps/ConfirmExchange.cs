@@ -20,12 +20,10 @@ internal sealed record ConfirmExchange : ExaminingStep
 
     public required string Primary { get; init; }
 
-    /// <summary>Whether a later step can hold alerts and retention back. Plans of earlier versions have none.</summary>
+    /// <summary>Whether a later step can hold alerts and retention back.</summary>
     public bool HasOptions { get; init; }
 
-    /// <summary>
-    /// The words of <see cref="PointInTime.OtherDatabases.Describe"/>. Plans of earlier versions have none.
-    /// </summary>
+    /// <summary>The words of <see cref="PointInTime.OtherDatabases.Describe"/>.</summary>
     public string? OtherDatabases { get; init; }
 
     /// <param name="server">The server to recover.</param>

@@ -30,9 +30,7 @@ internal sealed record JoinMember : NodeStep, ILiftsBlock, IChangesEtcdMembers
     public required string Cluster { get; init; }
     public required string Fence { get; init; }
     public required string State { get; init; }
-
-    /// <summary>The settings of the start; null in a plan that knows only variables.</summary>
-    public TemporarySettings? Settings { get; init; }
+    public required TemporarySettings Settings { get; init; }
 
     /// <summary>Plans the start of a member that joins an existing cluster.</summary>
     public static JoinMember Plan(MemberToRejoin member, string cluster) => Plan(member, cluster, "existing");
@@ -73,7 +71,7 @@ internal sealed record JoinMember : NodeStep, ILiftsBlock, IChangesEtcdMembers
 
     public override IEnumerable<string> LeavesRunning() => [Unit];
 
-    public override bool StartsFromCopy() => Settings?.ConfigFile is not null;
+    public override bool StartsFromCopy() => Settings.ConfigFile is not null;
 
     // A reboot deletes the settings. Without them, a member that has no data yet could found a cluster of its own.
     public override Task StartAgainAsync(string unit, CancellationToken cancellation) => DoAsync(null, cancellation);
@@ -98,17 +96,17 @@ internal sealed record JoinMember : NodeStep, ILiftsBlock, IChangesEtcdMembers
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        var settings = Settings ?? new(File, Changes(Cluster, State));
-        await settings.WriteCopyAsync(Changed, cancellation).ConfigureAwait(false);
-        string[] arguments = [Unit, Dropin, File, Mark, settings.VariablesText(), Fence, settings.DropInText()];
+        await Settings.WriteCopyAsync(Changed, cancellation).ConfigureAwait(false);
+        string[] arguments = [Unit, Dropin, File, Mark, Settings.VariablesText(), Fence, Settings.DropInText()];
         var command = AsRoot("sh", ["-c", Script, "zabbixdr", .. arguments]) with { Title = What };
         await Changed.RunAsync(command, cancellation).ConfigureAwait(false);
     }
 
     private static TemporarySettings SettingsOf(MemberToRejoin member, string cluster, string state) =>
         TemporarySettings.For(
-            member, [.. Changes(cluster, state), .. member.Config.Discovery.Select(flag => $"{flag}=")]);
-
-    private static string[] Changes(string cluster, string state) =>
-        [$"initial-cluster-state={state}", $"initial-cluster={cluster}"];
+            member,
+            [
+                $"initial-cluster-state={state}", $"initial-cluster={cluster}",
+                .. member.Config.Discovery.Select(flag => $"{flag}="),
+            ]);
 }

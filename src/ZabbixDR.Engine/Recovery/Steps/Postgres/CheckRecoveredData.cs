@@ -15,7 +15,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 /// <summary>
 /// Runs the acceptance test, which decides whether the recovered data may be used. A drill runs the same two checks.
 /// </summary>
-internal record CheckRecoveredData : StandaloneServerStep
+internal sealed record CheckRecoveredData : StandaloneServerStep
 {
     private const string NotChecked = "not checked by the backup";
     private const string Wrong = "wrong in the backup";
@@ -32,7 +32,7 @@ internal record CheckRecoveredData : StandaloneServerStep
     /// <summary>What the backup found about the page checksums, in words.</summary>
     public string PageChecksums { get; init; } = NotChecked;
 
-    /// <summary>The repository of the WAL; null in a plan of 1.2.0 or earlier.</summary>
+    /// <summary>The repository of the WAL; null if the plan does not name it.</summary>
     public int? Repository { get; init; }
 
     public int? DatabaseId { get; init; }

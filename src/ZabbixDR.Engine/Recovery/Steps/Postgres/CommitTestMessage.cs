@@ -69,7 +69,7 @@ internal sealed record CommitTestMessage : RunStep
     }
 
     /// <summary>The arguments of psql for a commit that adds no row.</summary>
-    public static new string[] Arguments(PostgresSettings postgres, string run) => Commit(postgres, run).Arguments;
+    public static string[] Arguments(PostgresSettings postgres, string run) => Commit(postgres, run).Arguments;
 
     private static Psql Commit(PostgresSettings postgres, string run) =>
         Psql.OnCluster(postgres, $"SELECT pg_logical_emit_message(true, 'zabbixdr', '{run}')");

@@ -42,11 +42,6 @@ internal static class PointInTimeFacts
         .ToDictionary(fact => fact.Key, fact => fact.Last().Value, StringComparer.Ordinal);
 
     /// <summary>Reads a fact that is a time.</summary>
-    public static DateTimeOffset? Time(string? text)
-    {
-        const DateTimeStyles Utc = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
-
-        // The journal of an earlier version may have it in the cluster's DateStyle.
-        return text is [_, _, _, _, '-', ..] ? DateTimeOffset.Parse(text, CultureInfo.InvariantCulture, Utc) : null;
-    }
+    public static DateTimeOffset? Time(string? text) =>
+        text is null ? null : DateTimeOffset.Parse(text, CultureInfo.InvariantCulture).ToUniversalTime();
 }

@@ -24,7 +24,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
 
     public required RecoveryTarget Target { get; init; }
 
-    /// <summary>The repository of the WAL; null in a plan of 1.0.0.</summary>
+    /// <summary>The repository of the WAL; null if the plan does not name it.</summary>
     public int? Repository { get; init; }
 
     /// <summary>Whether the end of the archive may be a damaged segment.</summary>

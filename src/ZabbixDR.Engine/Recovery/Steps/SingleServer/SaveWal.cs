@@ -13,7 +13,7 @@ internal sealed record SaveWal : CarryWal
     public required string Set { get; init; }
     public required int Repository { get; init; }
 
-    /// <summary>The system identifier of the backup set; null in a plan of an earlier release.</summary>
+    /// <summary>The system identifier of the backup set; null if the plan does not name it.</summary>
     public string? Database { get; init; }
 
     /// <summary>The timeline that the user has named.</summary>

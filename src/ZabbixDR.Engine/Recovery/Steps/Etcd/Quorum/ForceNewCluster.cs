@@ -20,9 +20,7 @@ internal sealed record ForceNewCluster : NodeStep, ILiftsBlock, IChangesEtcdMemb
     public required string Unit { get; init; }
     public required string File { get; init; }
     public required string Fence { get; init; }
-
-    /// <summary>The settings of the start; null in a plan that knows only variables.</summary>
-    public TemporarySettings? Settings { get; init; }
+    public required TemporarySettings Settings { get; init; }
 
     public static ForceNewCluster Plan(MemberToRejoin member, TimeSpan limit)
     {
@@ -82,9 +80,8 @@ internal sealed record ForceNewCluster : NodeStep, ILiftsBlock, IChangesEtcdMemb
             throw EtcdRepairErrors.EtcdHasQuorum([Node!]);
         }
 
-        var settings = Settings ?? new($"/run/{UnixPath.Stem(File)}.env", [Flag]);
-        await settings.WriteCopyAsync(Changed, cancellation).ConfigureAwait(false);
-        string[] arguments = [Unit, File, Fence, settings.File, settings.VariablesText(), settings.DropInText()];
+        await Settings.WriteCopyAsync(Changed, cancellation).ConfigureAwait(false);
+        string[] arguments = [Unit, File, Fence, Settings.File, Settings.VariablesText(), Settings.DropInText()];
         var command = AsRoot("sh", ["-c", s_script, "zabbixdr", .. arguments]) with
         {
             Title = What,

@@ -1,19 +1,19 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using YamlDotNet.RepresentationModel;
-using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Approval;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Tests.Configuration;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 
-namespace ZabbixDR.Engine.Tests.Compatibility;
+namespace ZabbixDR.Engine.Tests.Runs.Migrations;
 
 /// <summary>The formats that only the first release wrote: see tests/Released/0.1.0-3cbae3c.</summary>
 public sealed class FirstReleaseTests
@@ -22,25 +22,53 @@ public sealed class FirstReleaseTests
     private static readonly ChangePermit s_permit = ChangePermit.AfterConsent("a test");
 
     [Theory]
-    [InlineData("EtcdFresh", "EtcdFreshRequest")]
-    [InlineData("EtcdRepair", "EtcdRepairRequest")]
-    [InlineData("EtcdRestore", "EtcdRestoreRequest")]
-    [InlineData("PointInTime", "PointInTimeRequest")]
-    [InlineData("PointInTimeUndo", "UndoRequest")]
+    [InlineData("EtcdFresh", """{"type":"EtcdFreshRequest","snapshot":"SNAPSHOT","force":true}""")]
+    [InlineData("EtcdRepair", """{"type":"EtcdRepairRequest","survivor":"etcd-1","fenced":[],"survivorOnly":false}""")]
+    [InlineData("EtcdRestore", """{"type":"EtcdRestoreRequest","snapshot":"SNAPSHOT","force":false}""")]
+    [InlineData("PointInTimeUndo", """{"type":"UndoRequest","run":"20261226T092019Z-1db6"}""")]
+    [InlineData(
+        "PointInTime",
+        """
+        {"type":"PointInTimeRequest","target":{"kind":"Name","value":"PostgreSQL","isExclusive":false},
+         "set":"20261226-090208F","repository":1,"timeline":2,"node":"pg-siteA"}
+        """)]
     public void A_YAML_plan_is_read_whole_and_its_request_has_all_inputs(string runbook, string request)
     {
         var path = PathOf($"plans/{runbook}.yaml");
         var yaml = new YamlStream();
         yaml.Load(new StringReader(File.ReadAllText(path)));
 
-        var plan = AnyPlanFile.Read(path).Plan;
+        var plan = SavedPlan.Read(path).Plan;
 
-        Assert.Equal(request, plan.Request!.GetType().Name);
-        Assert.Equal(plan.Inputs, FormerInputs.WithInputs(plan with { Inputs = null }).Inputs);
         var read = JsonSerializer.SerializeToNode(plan, RunJson.Line)!;
+        var inputs = ((YamlMappingNode)yaml.Documents[0].RootNode["inputs"]).Children;
+        var snapshot = inputs.TryGetValue("snapshot", out var file) ? $"{file}" : "";
+        Assert.All(
+            JsonNode.Parse(request.Replace("SNAPSHOT", snapshot, StringComparison.Ordinal))!.AsObject(),
+            value => Assert.Equal(value.Value!.ToJsonString(), read["request"]![value.Key]!.ToJsonString()));
+        inputs.Clear();
         read["plan"] = plan.Id;
         read["createdAt"] = $"{plan.CreatedAt:O}";
         AssertKept(yaml.Documents[0].RootNode, read);
+    }
+
+    [Theory]
+    [InlineData("runbook: PointInTime", "runbook: Other", "RunbookUnknown")]
+    [InlineData("  target: PostgreSQL", "", "PlanInputMissing")]
+    [InlineData("repository: \"1\"", "repository: one", "PlanInputMissing")]
+    [InlineData("deployment: lab", "", "PlanFileInvalid")]
+    [InlineData("deployment: lab", "deployment: [", "PlanFileInvalid")]
+    [InlineData("deployment: lab", "deployment: lab\nloop: &loop [*loop]", "PlanFileInvalid")]
+    public void A_damaged_YAML_plan_is_refused(string old, string damaged, string error)
+    {
+        var text = File.ReadAllText(PathOf("plans/PointInTime.yaml")).Replace(old, damaged, StringComparison.Ordinal);
+        var path = Path.GetTempFileName();
+        File.WriteAllText(path, text);
+
+        var refusal = Record.Exception(() => SavedPlan.Read(path));
+
+        File.Delete(path);
+        Assert.Equal(error, Assert.IsType<DrException>(refusal).Id);
     }
 
     [Theory]

@@ -1,11 +1,12 @@
 using ZabbixDR.Engine.Runs.Journals;
 
-namespace ZabbixDR.Engine.Runs;
+namespace ZabbixDR.Engine.Runs.Migrations;
 
 /// <summary>Refuses a run whose journal has steps without a type. This version can read it, but not do them.</summary>
 internal static class OutdatedRun
 {
-    public static bool IsOne(DrPlan plan) => plan.Steps.Any(step => step.GetType() == typeof(DrPlanStep));
+    public static bool IsOne(DrPlan plan) =>
+        plan.Steps.Any(step => step is FirstFormatStep || step.GetType() == typeof(DrPlanStep));
 
     private static string Finding(DrPlan plan) =>
         $"version {plan.ModuleVersion} of the module started it, with steps that this version cannot run";

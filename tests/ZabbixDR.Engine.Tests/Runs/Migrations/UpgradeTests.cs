@@ -1,0 +1,62 @@
+using ZabbixDR.Engine.Recovery.PointInTime;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Migrations;
+
+namespace ZabbixDR.Engine.Tests.Runs.Migrations;
+
+/// <summary>What the migrations add. <see cref="ReleasedFilesTests"/> shows that they lose nothing.</summary>
+public sealed class UpgradeTests
+{
+    [Fact]
+    public void A_member_of_an_old_plan_joins_with_its_variables()
+    {
+        var step = Run("0.1.0-918f5b42/journals/SiteRestore").Plan.Steps.OfType<JoinMember>().First();
+
+        Assert.Equal(step.File, step.Settings.File);
+        Assert.Equal(["initial-cluster-state=existing", $"initial-cluster={step.Cluster}"], step.Settings.Changes);
+    }
+
+    [Fact]
+    public void The_survivor_of_an_old_plan_starts_with_its_variable()
+    {
+        var step = Run("0.1.0-918f5b42/journals/EtcdRepair").Plan.Steps.OfType<ForceNewCluster>().Single();
+
+        Assert.Equal($"/run/{Path.GetFileNameWithoutExtension(step.File)}.env", step.Settings.File);
+        Assert.Equal("ETCD_FORCE_NEW_CLUSTER=true", step.Settings.VariablesText());
+    }
+
+    // Without a timeline in the request, the one that the recovery follows would count.
+    [Fact]
+    public void The_old_timeline_is_that_of_the_archived_segment()
+    {
+        var run = Run("0.2.0-fe3f6fba/finished/PointInTime");
+        var request = (PointInTimeRequest)run.Plan.Request! with { Timeline = 1 };
+
+        Assert.Equal(2, new PointInTimeFigures(request, run).OldTimeline);
+    }
+
+    [Fact]
+    public void The_check_of_the_last_commit_becomes_the_acceptance_test_on_the_saved_WAL()
+    {
+        const string Name = "1.2.0/journals/PointInTime-Single";
+
+        var step = Run(Name).Plan.Steps.OfType<CheckRecoveredData>().Single(one => one.Saved is not null);
+
+        Assert.Contains($"\"file\":\"{step.Saved}/last-commit\"", Text(Name), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [MemberData(nameof(ReleasedFilesTests.Files), "journals/*", MemberType = typeof(ReleasedFilesTests))]
+    public void An_upgraded_journal_needs_no_further_upgrade(string file) => Assert.All(
+        File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Released", file)).Select(Upgrade.Line),
+        line => Assert.Equal(line, Upgrade.Line(line)));
+
+    private static string Text(string name) =>
+        File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Released", $"{name}.jsonl"));
+
+    private static RunHistory Run(string name) =>
+        RunHistory.Merge([(RunHistory.Here, JournalLine.ReadAll(Text(name)))])!;
+}
