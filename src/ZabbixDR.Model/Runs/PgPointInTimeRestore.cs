@@ -44,7 +44,4 @@ public sealed record PgPointInTimeRestore : DrRun
 
     /// <summary>Why the history could not be copied; null if that did not fail.</summary>
     public string? HistoryFailure { get; init; }
-
-    /// <summary>The run alone, as Get-DrRun returns it.</summary>
-    public required DrRun Run { get; init; }
 }

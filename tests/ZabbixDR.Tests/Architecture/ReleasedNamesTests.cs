@@ -92,6 +92,8 @@ public sealed class ReleasedNamesTests
         ];
 
         Assert.True(changes.Length == 0, $"{list} differs:\n{string.Join('\n', changes)}");
-        Assert.All(retired, line => Assert.Contains(line.Split(' ', '.'), removed.Contains));
+        Assert.All(
+            retired,
+            line => Assert.Contains(line.Split(' ', '.'), name => removed.Overlaps([name, $"-{name}"])));
     }
 }

@@ -34,7 +34,6 @@ internal static class PointInTimeResult
                 ? JsonSerializer.Deserialize<ZabbixHistoryRestore>(history, RunJson.Line)
                 : null,
             HistoryFailure = facts.GetValueOrDefault(PointInTimeFacts.HistoryFailure),
-            Run = run,
             Id = run.Id,
             Runbook = run.Runbook,
             Title = run.Title,

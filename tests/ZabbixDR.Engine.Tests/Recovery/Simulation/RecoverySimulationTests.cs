@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Recovery.PointInTime;
+
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 /// <summary>
@@ -35,9 +37,11 @@ public sealed class RecoverySimulationTests
 
             var result = Assert.IsType<PgPointInTimeRestore>(run);
             Assert.Equal(("pg-a", 3, "20261130-020000F"), (result.Node, result.Timeline, result.Set));
+            var listed = Assert.Single(await SimulatedRuns.ListAsync(world));
+            var copy = PointInTimeResult.Of((PointInTimeRequest)plan.Request!, plan, listed);
             Assert.All(
                 typeof(DrRun).GetProperties(),
-                property => Assert.Equal(property.GetValue(result.Run), property.GetValue(result)));
+                property => Assert.Equal(property.GetValue(listed), property.GetValue(copy)));
         }
     }
 

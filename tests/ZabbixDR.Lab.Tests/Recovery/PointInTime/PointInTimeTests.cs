@@ -259,7 +259,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
     private async Task ServiceWasDownBrieflyAsync(ConfirmedRows rows, PgPointInTimeRestore result)
     {
         Assert.True(await rows.GrowsAsync(TimeSpan.FromSeconds(30)), "nothing is written after the recovery");
-        var steps = result.Run.Steps.Select(step => $"{step.Step} {step.Elapsed?.TotalSeconds:0.0}");
+        var steps = result.Steps.Select(step => $"{step.Step} {step.Elapsed?.TotalSeconds:0.0}");
         output.WriteLine($"No row for {rows.Outage.TotalSeconds:0.0} s. {string.Join(", ", steps)}");
         Assert.True(rows.Outage < s_mostOutage, $"no row was confirmed for {rows.Outage}");
     }
@@ -339,7 +339,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
         await LeftNothingAsync();
         var kept = Assert.Single(Fixture.Session.Run("Get-PgKeptData").Require().As<PgKeptData>());
         Assert.Equal(
-            (Leader, result.KeptData, result.Run.Id, DrRunStatus.Succeeded, null),
+            (Leader, result.KeptData, result.Id, DrRunStatus.Succeeded, null),
             (kept.Node, kept.Path, kept.Run, kept.RunStatus, kept.Needed));
         Assert.NotNull(result.History);
         Assert.True(kept.Size > 10 << 20, $"its size is {kept.Size}");
