@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Runs.Locks;
 
@@ -90,10 +91,11 @@ public sealed class InitializeStanza
 
         var place = await deployment.Postgres.GetPlaceAsync(leader, cancellation).ConfigureAwait(false);
         var configured = await PgBackRestOnNode.ReadAsync(deployment, leader, cancellation).ConfigureAwait(false);
-        if (configured.File.DataDirectories.GetValueOrDefault(client.Stanza) is { } path
-            && path.TrimEnd('/') != place.DataDirectory.TrimEnd('/'))
+
+        // pgBackRest itself reports a missing section or option.
+        if (ServerMismatch.OfPath(configured.File, client.Stanza, place.DataDirectory) is { Configured: not null } path)
         {
-            throw DataDirectoryDiffers(leader, configured.Path, client.Stanza, path, place.DataDirectory);
+            throw DataDirectoryDiffers(leader, configured.Path, client.Stanza, path);
         }
 
         var found = await client.StanzasAsync(leader, cancellation).ConfigureAwait(false);
@@ -187,14 +189,13 @@ public sealed class InitializeStanza
             .FirstOrDefault(other => !_upgrade || (NeedsForce(other, _place.Version) && !force));
         if (refused is not null)
         {
-            throw refused.PostgresVersion == $"{_place.Version}"
+            throw StanzaMismatch.Of(refused, _place) is { IsOfOtherVersion: false }
                 ? StanzaOfOtherDatabase(refused)
                 : StanzaOfOtherVersion(refused);
         }
     }
 
-    private bool IsOfThisDatabase(PgBackRestStanza stanza) =>
-        stanza.SystemIdentifier == _place.SystemIdentifier && stanza.PostgresVersion == $"{_place.Version}";
+    private bool IsOfThisDatabase(PgBackRestStanza stanza) => StanzaMismatch.Of(stanza, _place) is null;
 
     private bool IsInEveryRepository(IReadOnlyList<PgBackRestStanza> stanzas) =>
         _deployment.Topology.PgBackRest!.Repositories
@@ -214,13 +215,12 @@ public sealed class InitializeStanza
         .Advising(RepairCmdlets.InstallConfiguration);
 
     /// <error>pg1-path in pgBackRest's configuration is not the data directory of the server.</error>
-    private static DrException DataDirectoryDiffers(
-        INode node, string file, string stanza, string configured, string actual) =>
+    private static DrException DataDirectoryDiffers(INode node, string file, string stanza, ServerMismatch mismatch) =>
         DrException.Of(
             DrErrorKind.Precondition,
             node.Name,
             $"Comparing pg1-path of stanza {stanza} in {file} with the running server",
-            $"pg1-path is {configured}, but the server's data_directory is {actual}",
+            $"{mismatch}",
             "Correct postgres.dataDirectory in the topology file if it is wrong. "
             + "Then run Install-PgBackRestConfiguration.")
             .Advising(RepairCmdlets.InstallConfiguration);

@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.PgBackRest.Config;
+
 namespace ZabbixDR.Engine.Backups;
 
 /// <summary>
@@ -19,11 +21,18 @@ public static class StanzaCheck
     {
         var stanza = await InitializeStanza
             .PrepareAsync(deployment, upgrade: false, force: false, timeLimit, cancellation).ConfigureAwait(false);
-        RequirePort(stanza, deployment);
-        var archiver = await deployment.Postgres.GetArchiverAsync(stanza.Leader, cancellation).ConfigureAwait(false);
-        if (archiver.ArchiveMode == PgArchiveMode.Off || archiver.IsFailing)
+
+        // info does not connect to the server, so pgBackRest would report a wrong port only at the next backup.
+        var port = $"{deployment.Topology.Postgres!.Port}";
+        if (ServerMismatch.OfPort(stanza.Configuration.Text, stanza.Name, port) is { } mismatch)
         {
-            throw ArchivingStopped(archiver);
+            throw PortDiffers(stanza, mismatch);
+        }
+
+        var archiver = await deployment.Postgres.GetArchiverAsync(stanza.Leader, cancellation).ConfigureAwait(false);
+        if (ArchiverFault.Of(archiver) is { } fault)
+        {
+            throw ArchivingStopped(archiver.Node, fault);
         }
 
         // After the archiver: the repositories then also have what was archived in between.
@@ -51,39 +60,23 @@ public static class StanzaCheck
         return (good, failures);
     }
 
-    // info does not connect to the server, so pgBackRest would report a wrong port only at the next backup.
-    private static void RequirePort(InitializeStanza stanza, DeploymentSession deployment)
-    {
-        var port = $"{deployment.Topology.Postgres!.Port}";
-        if (stanza.Configuration.Text.Find(stanza.Name, "pg1-port") is { } configured && configured != port)
-        {
-            throw PortDiffers(stanza, configured, port);
-        }
-    }
-
     /// <error>pg1-port in pgBackRest's configuration is not the port of the server.</error>
-    private static DrException PortDiffers(InitializeStanza stanza, string configured, string actual) => DrException.Of(
+    private static DrException PortDiffers(InitializeStanza stanza, ServerMismatch mismatch) => DrException.Of(
         DrErrorKind.Precondition,
         stanza.Leader.Name,
         $"Comparing pg1-port of stanza {stanza.Name} in {stanza.Configuration.Path} with the running server",
-        $"pg1-port is {configured}, but the server listens on {actual}",
+        $"{mismatch}",
         "Run Install-PgBackRestConfiguration.")
         .Advising(RepairCmdlets.InstallConfiguration);
 
     /// <error>archive_mode is off, or the last attempt to archive WAL failed.</error>
-    private static DrException ArchivingStopped(PgArchiver archiver)
-    {
-        var isOff = archiver.ArchiveMode == PgArchiveMode.Off;
-        return DrException.Of(
-            DrErrorKind.Precondition,
-            archiver.Node,
-            "Checking whether WAL is archived",
-            isOff
-                ? "archive_mode is off"
-                : $"the last attempt failed, for {archiver.LastFailedWal} at {archiver.LastFailedTime:u}",
-            isOff ? "Turn it on: Enable-PgWalArchiving." : "Find the cause: Debug-DrDeployment -Subject Archiving.")
-            .Advising(isOff ? [RepairCmdlets.EnableArchiving] : []);
-    }
+    private static DrException ArchivingStopped(string node, ArchiverFault fault) => DrException.Of(
+        DrErrorKind.Precondition,
+        node,
+        "Checking whether WAL is archived",
+        fault.Finding,
+        fault.IsOff ? "Turn it on: Enable-PgWalArchiving." : "Find the cause: Debug-DrDeployment -Subject Archiving.")
+        .Advising(fault.IsOff ? [RepairCmdlets.EnableArchiving] : []);
 
     /// <error>A repository does not have the stanza.</error>
     private static DrException StanzaNotMade(InitializeStanza stanza, int repository) => DrException.Of(

@@ -104,7 +104,7 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
     }
 
     private bool IsOwn(PgBackRestFile file, string stanza) =>
-        file.DataDirectories.GetValueOrDefault(stanza)?.TrimEnd('/') == postgres.DataDirectory?.TrimEnd('/');
+        ServerMismatch.OfPath(file, stanza, postgres.DataDirectory) is null;
 
     private async Task<string?> ReadAsync(INode node, string user, CancellationToken cancellation) =>
         (await PgBackRestSources.ReadAsync(node, found.Layout.PgBackRestConfigFiles, user, cancellation)

@@ -70,17 +70,18 @@ internal sealed class ArchivingDiagnosis : ICheck
             look.Saw(origin.Name, $"set in {origin.File}");
         }
 
-        return CheckMode(look, LayoutAdvice.Of(context.Deployment.Topology), archiver, origins)
+        var fault = ArchiverFault.Of(archiver);
+        return CheckMode(look, LayoutAdvice.Of(context.Deployment.Topology), fault, origins)
             ?? CheckCommand(look, context, archiver, origins)
-            ?? await CheckFailureAsync(look, context, archiver, cancellation).ConfigureAwait(false)
+            ?? await CheckFailureAsync(look, context, fault, cancellation).ConfigureAwait(false)
             ?? await CheckFlowAsync(look, context, archiver, cancellation).ConfigureAwait(false)
             ?? look.Fine($"{archiver.LastArchivedWal} was archived at {archiver.LastArchivedTime:u}, no failure since");
     }
 
     private static DrCheck? CheckMode(
-        Look look, LayoutAdvice advice, PgArchiver archiver, IReadOnlyList<PgSettingOrigin> origins)
+        Look look, LayoutAdvice advice, ArchiverFault? fault, IReadOnlyList<PgSettingOrigin> origins)
     {
-        if (archiver.ArchiveMode != PgArchiveMode.Off)
+        if (fault is not { IsOff: true })
         {
             return null;
         }
@@ -96,10 +97,7 @@ internal sealed class ArchivingDiagnosis : ICheck
                 "restart-pending",
                 "archive_mode is off, and the new value is pending a restart of PostgreSQL",
                 "Run Enable-PgWalArchiving -Restart. A reload is not enough for archive_mode.")
-            : look.Fault(
-                "mode-off",
-                "archive_mode is off: changes after the last backup cannot be recovered",
-                advice.EnableArchiving);
+            : look.Fault("mode-off", fault.Finding, advice.EnableArchiving);
     }
 
     private static DrCheck? CheckCommand(
@@ -141,16 +139,14 @@ internal sealed class ArchivingDiagnosis : ICheck
     }
 
     private static async Task<DrCheck?> CheckFailureAsync(
-        Look look, CheckContext context, PgArchiver archiver, CancellationToken cancellation)
+        Look look, CheckContext context, ArchiverFault? fault, CancellationToken cancellation)
     {
-        if (!archiver.IsFailing)
+        if (fault is not { IsOff: false, Finding: var finding })
         {
             return null;
         }
 
         const string Id = "failing";
-        var finding = $"archiving {archiver.LastFailedWal} failed at {archiver.LastFailedTime:u}, "
-            + (archiver.LastArchivedTime is { } last ? $"after the last success ({last:u})" : "and never succeeded");
         var cause = context.CauseOn(look.Node.Name, "storage", "s3", "stanza");
         var said = await LastErrorAsync(look, context, cancellation).ConfigureAwait(false);
         if (said is { Code: { } code })

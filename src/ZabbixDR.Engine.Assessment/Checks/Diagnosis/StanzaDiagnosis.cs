@@ -1,5 +1,7 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Checks.Readiness.Backups;
+using ZabbixDR.Engine.Observation.Diagnosis;
+using ZabbixDR.Engine.PgBackRest.Config;
 
 namespace ZabbixDR.Engine.Checks.Diagnosis;
 
@@ -35,9 +37,6 @@ namespace ZabbixDR.Engine.Checks.Diagnosis;
 internal sealed class StanzaDiagnosis : ICheck
 {
     private const string Install = "Run Install-PgBackRestConfiguration.";
-
-    // The default of lock-path (src/build/config/config.yaml of pgBackRest).
-    private const string DefaultLockPath = "/tmp/pgbackrest";
 
     public string Id => "stanza";
 
@@ -77,7 +76,7 @@ internal sealed class StanzaDiagnosis : ICheck
             var configuration = await PgBackRestOnNode.ReadAsync(deployment, node, cancellation).ConfigureAwait(false);
             look.Saw(configuration.Path, $"{configuration.Text.Options.Count} options");
             return CheckSection(look, deployment, configuration)
-                ?? await CheckStoppedAsync(look, deployment, configuration, cancellation).ConfigureAwait(false)
+                ?? await CheckStoppedAsync(look, deployment, cancellation).ConfigureAwait(false)
                 ?? await CheckAcceptedAsync(look, deployment, configuration, cancellation).ConfigureAwait(false)
                 ?? await CheckServerAsync(look, deployment, configuration, cancellation).ConfigureAwait(false)
                 ?? await CheckStandbyAsync(look, context, configuration, cancellation).ConfigureAwait(false)
@@ -110,21 +109,15 @@ internal sealed class StanzaDiagnosis : ICheck
             $"Correct pgbackrest.stanza in the topology file if it is wrong. Otherwise: {Install}");
     }
 
-    // "pgbackrest stop" writes STANZA.stop, or all.stop, to the lock path (src/command/control/common.c).
     private static async Task<DrCheck?> CheckStoppedAsync(
-        Look look, DeploymentSession deployment, PgBackRestOnNode configuration, CancellationToken cancellation)
+        Look look, DeploymentSession deployment, CancellationToken cancellation)
     {
-        const string All = "all.stop";
-        var (stanza, user) = (deployment.PgBackRest.Stanza, deployment.Topology.Postgres!.User);
-        var directory = configuration.Text.InEffect(deployment.PgBackRest.Stanza, null, "lock-path") ?? DefaultLockPath;
-        var list = new ObservingCommand("ls", "--", directory) { User = user };
-        var listed = await look.RunAsync(list, cancellation).ConfigureAwait(false);
-        var file = listed.Lines.FirstOrDefault(name => name == $"{stanza}.stop" || name == All);
-        var option = file == All ? "" : $"--stanza={stanza} ";
-        return file is null ? null : look.Fault(
+        var files = await StopFile.ReadAsync(deployment, look.Node, cancellation).ConfigureAwait(false);
+        look.Saw("stop files", string.Join(", ", files.Select(file => file.Path)));
+        return files is not [var first, ..] ? null : look.Fault(
             "stopped",
-            $"somebody ran pgbackrest stop: the file {directory}/{file} blocks backups and archiving",
-            $"Find out why. Then run this as {user} on the node: pgbackrest {option}start");
+            $"somebody ran pgbackrest stop: the file {first.Path} blocks backups and archiving",
+            $"Find out why. Then run this as {first.User} on the node: {StopFile.StartOf(files)}");
     }
 
     private static async Task<DrCheck?> CheckAcceptedAsync(
@@ -151,30 +144,17 @@ internal sealed class StanzaDiagnosis : ICheck
         var (postgres, stanza) = (deployment.Postgres, deployment.PgBackRest.Stanza);
         var place = await postgres.GetPlaceAsync(look.Node, cancellation).ConfigureAwait(false);
         look.Saw("data_directory of the server", place.DataDirectory);
-        var path = configuration.File.DataDirectories.GetValueOrDefault(stanza);
-        if (path?.TrimEnd('/') != place.DataDirectory.TrimEnd('/'))
-        {
-            return Differs("data-directory-differs", "pg1-path", path, "data_directory", place.DataDirectory);
-        }
-
         var settings = await postgres
             .GetSettingsAsync(look.Node, ["port", "unix_socket_directories"], cancellation).ConfigureAwait(false);
         var (port, sockets) = (settings["port"], settings["unix_socket_directories"]);
         look.Saw("port and unix_socket_directories of the server", $"{port}, {sockets}");
-        var configuredPort = configuration.Text.Find(stanza, "pg1-port") ?? "5432";
-        if (configuredPort != port)
-        {
-            return Differs("port-differs", "pg1-port", configuredPort, "port", port);
-        }
+        return Differs("data-directory-differs", ServerMismatch.OfPath(configuration.File, stanza, place.DataDirectory))
+            ?? Differs("port-differs", ServerMismatch.OfPort(configuration.Text, stanza, port))
+            ?? Differs("socket-differs", ServerMismatch.OfSocket(configuration.Text, stanza, sockets));
 
-        var socket = configuration.Text.Find(stanza, "pg1-socket-path");
-        return socket is null || sockets.Split(',', StringSplitOptions.TrimEntries).Contains(socket.TrimEnd('/'))
-            ? null
-            : Differs("socket-differs", "pg1-socket-path", socket, "unix_socket_directories", sockets);
-
-        DrCheck Differs(string id, string option, string? configured, string setting, string actual) => look.Fault(
+        DrCheck? Differs(string id, ServerMismatch? mismatch) => mismatch is null ? null : look.Fault(
             id,
-            $"{option} in {configuration.Path} is {configured ?? "not set"}, but {setting} of the server is {actual}",
+            $"in {configuration.Path}, {mismatch}",
             $"Correct the postgres section in the topology file if it is wrong. Then: {Install}");
     }
 
@@ -188,8 +168,7 @@ internal sealed class StanzaDiagnosis : ICheck
 
         var state = await context.StateAsync(StateParts.ServerRoles, cancellation).ConfigureAwait(false);
         var hasStandby = state.Servers.Any(server => server.Postgres is { Failure: null, Status.IsInRecovery: true });
-        var isNamed = configuration.Text.Options
-            .Count(option => option.Name.Split('-') is [['p', 'g', ..], "path"]) > 1;
+        var isNamed = ServerEntry.In(configuration.Text, context.Deployment.PgBackRest.Stanza).Count > 1;
         var reason = hasStandby ? "it names no other server (pg2-host)" : "no standby answers";
         return hasStandby && isNamed ? null : look.Doubt(
             "no-standby",
@@ -231,21 +210,19 @@ internal sealed class StanzaDiagnosis : ICheck
         {
             var (repository, version) = (stanza.Repository, stanza.PostgresVersion);
             look.Saw($"the database in repository {repository}", $"{stanza.SystemIdentifier}, PostgreSQL {version}");
-            if (version != $"{place.Version}")
+            switch (StanzaMismatch.Of(stanza, place))
             {
-                return look.Fault(
-                    "other-version",
-                    $"the stanza in repository {repository} is for PostgreSQL {version}, not {place.Version}",
-                    "After a major upgrade, run Initialize-PgBackRestStanza -Upgrade. Then take a full backup.");
-            }
-
-            if (stanza.SystemIdentifier != place.SystemIdentifier)
-            {
-                return look.Fault(
-                    "other-database",
-                    $"the stanza in repository {repository} belongs to the database {stanza.SystemIdentifier}, "
-                    + $"but the system identifier of the server is {place.SystemIdentifier}",
-                    InitializeStanza.RemedyForOtherDatabase(stanza, place.Version));
+                case { IsOfOtherVersion: true }:
+                    return look.Fault(
+                        "other-version",
+                        $"the stanza in repository {repository} is for PostgreSQL {version}, not {place.Version}",
+                        "After a major upgrade, run Initialize-PgBackRestStanza -Upgrade. Then take a full backup.");
+                case not null:
+                    return look.Fault(
+                        "other-database",
+                        $"the stanza in repository {repository} belongs to the database {stanza.SystemIdentifier}, "
+                        + $"but the system identifier of the server is {place.SystemIdentifier}",
+                        InitializeStanza.RemedyForOtherDatabase(stanza, place.Version));
             }
         }
 

@@ -255,10 +255,9 @@ internal sealed class StorageDiagnosis : ICheck
 
         const string Remedy =
             "Enlarge the file system, or remove backup sets. Until then, WAL accumulates on the primary.";
-        return disk.FreeInodes == 0
-            ? look.Fault("full", $"the file system of {path} has no inodes left", Remedy)
-            : free < LeastRoom
-            ? look.Fault("full", $"the file system of {path} has only {ByteSize.ToText(free)} free", Remedy)
+        var left = NodeDisks.LacksInodes(disk) ? $"{disk.FreeInodes} inodes" : ByteSize.ToText(free);
+        return NodeDisks.LacksInodes(disk) || free < LeastRoom
+            ? look.Fault("full", $"the file system of {path} has only {left} free", Remedy)
             : null;
     }
 }

@@ -13,23 +13,43 @@ internal sealed record StopFile(string Path, string User, IReadOnlyList<string> 
     public static async Task<IReadOnlyList<StopFile>> ReadAsync(
         DeploymentSession deployment, INode node, CancellationToken cancellation)
     {
-        var (client, settings) = (deployment.PgBackRest, deployment.Topology.PgBackRest!);
+        var client = deployment.PgBackRest;
+        var (stanza, file) = (client.Stanza, deployment.Topology.PgBackRest!.ConfigFile);
         var paths = await ServiceFiles.PathsAsync(deployment.Topology, node, cancellation).ConfigureAwait(false);
         var sources = await client.ConfigurationOn(node).ReadSourcesAsync(paths.PgBackRestConfigFiles, cancellation)
             .ConfigureAwait(false);
-        var folder = ConfigurationText.Parse(sources.Whole ?? "").InEffect(client.Stanza, "archive-push", "lock-path")
-            ?? "/tmp/pgbackrest";
-        var user = client.UserOn(node.Definition);
-        var names = await NodeFiles.NamesAsync(node, folder, cancellation, user).ConfigureAwait(false);
-        string[] program = settings.ConfigFile is { } file ? ["pgbackrest", $"--config={file}"] : ["pgbackrest"];
-        return
-        [
-            .. names.Intersect([OfAll, $"{client.Stanza}.stop"]).Select(name => new StopFile(
-                SafeText.Of($"{folder}/{name}"),
-                user,
-                name == OfAll ? [.. program, "start"] : [.. program, $"--stanza={client.Stanza}", "start"])),
-        ];
+        var (text, user) = (ConfigurationText.Parse(sources.Whole ?? ""), client.UserOn(node.Definition));
+        var files = new List<StopFile>();
+
+        // Each command looks in its own lock path, and so does start.
+        foreach (var folder in new[] { LockPath(stanza, "archive-push"), LockPath(stanza, "backup") }.Distinct())
+        {
+            var names = await NodeFiles.NamesAsync(node, folder, cancellation, user).ConfigureAwait(false);
+            files.AddRange(names.Intersect([OfAll, $"{stanza}.stop"])
+                .Select(name => new StopFile(SafeText.Of($"{folder}/{name}"), user, Start(folder, name == OfAll))));
+        }
+
+        return files;
+
+        string LockPath(string scope, string command) =>
+            text.InEffect(scope, command, "lock-path") ?? "/tmp/pgbackrest";
+
+        string[] Start(string folder, bool isOfAll)
+        {
+            var usual = LockPath(isOfAll ? ConfigurationText.Global : stanza, "start");
+            string?[] options =
+            [
+                file is null or PgBackRestSources.DefaultFile ? null : $"--config={file}",
+                isOfAll ? null : $"--stanza={stanza}",
+                folder == usual ? null : $"--lock-path={folder}",
+            ];
+            return ["pgbackrest", .. options.OfType<string>(), "start"];
+        }
     }
+
+    /// <summary>The command line that removes all of them.</summary>
+    public static string StartOf(IEnumerable<StopFile> files) =>
+        string.Join("; ", files.Select(file => ShellQuoting.Quote(file.Start)));
 
     public override string ToString() =>
         $"the stop file {Path} blocks archiving and backups until you run pgbackrest start";

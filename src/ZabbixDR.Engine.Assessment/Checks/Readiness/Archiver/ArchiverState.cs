@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Backups;
+
 namespace ZabbixDR.Engine.Checks.Readiness.Archiver;
 
 /// <summary>
@@ -44,25 +46,14 @@ internal sealed class ArchiverState : StateCheck
     internal static DrCheck Evaluate(PgArchiver archiver, TimeSpan limit, LayoutAdvice advice)
     {
         var expected = $"last success {Ages.Limit(limit)} ago";
-        if (archiver.ArchiveMode == PgArchiveMode.Off)
+        switch (ArchiverFault.Of(archiver))
         {
-            return Verdict.Fail(
-                archiver.Node,
-                expected,
-                "archive_mode off",
-                "archive_mode is off: changes after the last backup cannot be recovered",
-                advice.EnableArchiving);
-        }
-
-        if (archiver is { IsFailing: true, LastFailedTime: { } failed })
-        {
-            return Verdict.Fail(
-                archiver.Node,
-                expected,
-                $"last attempt failed {Ages.Text(archiver.ObservedAt - failed)} ago",
-                $"archiving {archiver.LastFailedWal} failed at {failed:u}, after the last success "
-                + $"({When(archiver.LastArchivedTime)}); {archiver.FailedCount} attempts have failed",
-                Remedy);
+            case { IsOff: true } off:
+                return Verdict.Fail(archiver.Node, expected, "archive_mode off", off.Finding, advice.EnableArchiving);
+            case { } failing:
+                var age = Ages.Text(archiver.ObservedAt - archiver.LastFailedTime!.Value);
+                var finding = $"{failing.Finding}; {archiver.FailedCount} attempts have failed";
+                return Verdict.Fail(archiver.Node, expected, $"last attempt failed {age} ago", finding, Remedy);
         }
 
         var remedy = archiver.ArchiveTimeout is null
@@ -103,7 +94,7 @@ internal sealed class ArchiverState : StateCheck
     // A segment is archived when it is full, or after archive_timeout. Until then its commits are only on the servers.
     private static DrCheck WithPossibleLoss(DrCheck result, PgArchiver archiver, TimeSpan limit, LayoutAdvice advice)
     {
-        if (archiver is not { ArchiveTimeout: { } timeout, IsFailing: false, ArchiveMode: not PgArchiveMode.Off })
+        if (archiver.ArchiveTimeout is not { } timeout || ArchiverFault.Of(archiver) is not null)
         {
             return result;
         }
@@ -138,6 +129,4 @@ internal sealed class ArchiverState : StateCheck
             ? null
             : Verdict.Warn(standby.Node, SameAsPrimary, "different settings", Differs, align);
     }
-
-    private static string When(DateTimeOffset? time) => time is { } known ? $"{known:u}" : "never";
 }

@@ -14,16 +14,15 @@ internal sealed record PgBackRestStartNeeded(string Node) : Prerequisite(Node)
             .ConfigureAwait(false);
         if (files is [_, ..])
         {
-            throw PgBackRestStopped(files, deployment.PgBackRest.UserOn(node.Definition));
+            throw PgBackRestStopped(files);
         }
     }
 
     /// <error>pgbackrest stop would block the backup at the end of a recovery.</error>
-    private DrException PgBackRestStopped(IReadOnlyList<StopFile> files, string user) => DrException.Refusal(
+    private DrException PgBackRestStopped(IReadOnlyList<StopFile> files) => DrException.Refusal(
         DrErrorKind.Precondition,
         Node,
         "Checking that the recovered database can be backed up",
         $"somebody ran pgbackrest stop: {files[0].Path} blocks archiving and backups",
-        $"Run as {user} on {Node}: "
-            + string.Join("; ", files.Select(file => ShellQuoting.Quote(file.Start))));
+        $"Run as {files[0].User} on {Node}: {StopFile.StartOf(files)}");
 }
