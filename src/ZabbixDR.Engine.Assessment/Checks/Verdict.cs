@@ -1,9 +1,12 @@
 namespace ZabbixDR.Engine.Checks;
 
-/// <summary>Makes results. Whoever runs the check adds its id.</summary>
+/// <summary>Makes the results of checks, comparisons and diagnoses. A result without an id gets its check's.</summary>
 internal static class Verdict
 {
-    public static DrCheck Pass(string? node, string expected, string actual) =>
+    /// <summary>The remediation where the topology file and the deployment differ.</summary>
+    public const string CorrectEither = "Correct the topology file, or the deployment.";
+
+    public static DrCheck Pass(string? node, string? expected, string actual) =>
         Of(CheckStatus.Pass, node, actual) with { Expected = expected, Actual = actual };
 
     public static DrCheck Warn(string? node, string expected, string actual, string finding, string remediation) =>
@@ -21,6 +24,45 @@ internal static class Verdict
     /// <summary>The subject could not be asked.</summary>
     public static DrCheck Unknown(string? node, string finding, string remediation) =>
         Of(CheckStatus.Error, node, finding) with { Remediation = remediation };
+
+    /// <summary>The real value of a comparison could not be read.</summary>
+    public static DrCheck Unknown(string id, string? node, DrException failure) =>
+        Unknown(failure) with { Id = id, Node = node };
+
+    /// <summary>Runs a comparison. If it fails, its only result is an Error.</summary>
+    public static async Task<IReadOnlyList<DrCheck>> OrUnknownAsync(
+        string id, string? node, Func<Task<IReadOnlyList<DrCheck>>> compare)
+    {
+        var (checks, failure) = await DrException.TryAsync(compare).ConfigureAwait(false);
+        return checks ?? [Unknown(id, node, failure!)];
+    }
+
+    /// <summary>Passes if the real value is the one in the topology file.</summary>
+    /// <param name="id">The id. It is the key in the topology file where there is one.</param>
+    /// <param name="expected">The value in the file; null if any value will do.</param>
+    /// <param name="actual">The real value; null if there is none.</param>
+    public static DrCheck Same(string id, string? node, string? expected, string? actual)
+    {
+        var shown = actual ?? "absent";
+        var finding = $"{id} is {expected} in the topology file, but is actually {shown}";
+        return expected is null || expected == actual
+            ? Pass(node, expected, shown) with { Id = id, Actual = actual }
+            : Fail(node, expected, shown, finding, CorrectEither) with { Id = id };
+    }
+
+    /// <summary>A diagnosis has found no fault.</summary>
+    public static DrCheck Fine(string finding) => Of(CheckStatus.Pass, null, finding) with { Id = "ok" };
+
+    /// <summary>A diagnosis has found a fault.</summary>
+    /// <param name="id">The second part of the id.</param>
+    public static DrCheck Fault(string id, string finding, string remediation) =>
+        Of(CheckStatus.Fail, null, finding) with { Id = id, Remediation = remediation };
+
+    public static DrCheck Fault(string id, DrException failure) => Fault(id, $"{failure.Finding}.", failure.Remedy);
+
+    /// <summary>A diagnosis has found something that can become a fault.</summary>
+    public static DrCheck Doubt(string id, string finding, string remediation) =>
+        Fault(id, finding, remediation) with { Status = CheckStatus.Warn };
 
     private static DrCheck Of(CheckStatus status, string? node, string finding) =>
         new() { Id = "", Status = status, Node = node, Finding = finding };

@@ -44,69 +44,70 @@ internal sealed class ArchivingDiagnosis : ICheck
     {
         var state = await context.StateAsync(StateParts.ServerRoles, cancellation).ConfigureAwait(false);
         var primary = context.Deployment.Nodes.Get(state.RequireProvenPrimary().Name);
-        var look = new Look(this, primary);
+        var probe = new DiagnosisProbe(this, primary);
         try
         {
-            return [await CheckAsync(look, context, cancellation).ConfigureAwait(false)];
+            return [probe.Complete(await CheckAsync(probe, context, cancellation).ConfigureAwait(false))];
         }
         catch (DrException failure)
         {
-            return [look.Unknown(failure)];
+            return [probe.Complete(Verdict.Unknown(failure))];
         }
     }
 
-    private static async Task<DrCheck> CheckAsync(Look look, CheckContext context, CancellationToken cancellation)
+    private static async Task<DrCheck> CheckAsync(
+        DiagnosisProbe probe, CheckContext context, CancellationToken cancellation)
     {
         var postgres = context.Deployment.Postgres;
-        var archiver = await postgres.GetArchiverAsync(look.Node, cancellation).ConfigureAwait(false);
-        var origins = await postgres.GetSettingOriginsAsync(look.Node, s_settings, cancellation).ConfigureAwait(false);
-        look.Saw(
+        var archiver = await postgres.GetArchiverAsync(probe.Node, cancellation).ConfigureAwait(false);
+        var origins = await postgres.GetSettingOriginsAsync(probe.Node, s_settings, cancellation).ConfigureAwait(false);
+        probe.Saw(
             "pg_stat_archiver",
             $"{archiver.ArchivedCount} archived, last {archiver.LastArchivedWal ?? "none"} at "
             + $"{archiver.LastArchivedTime:u}; {archiver.FailedCount} failed, last {archiver.LastFailedWal ?? "none"} "
             + $"at {archiver.LastFailedTime:u}; {archiver.WaitingCount} waiting");
         foreach (var origin in origins.Where(origin => origin.File is not null))
         {
-            look.Saw(origin.Name, $"set in {origin.File}");
+            probe.Saw(origin.Name, $"set in {origin.File}");
         }
 
         var fault = ArchiverFault.Of(archiver);
-        return CheckMode(look, LayoutAdvice.Of(context.Deployment.Topology), fault, origins)
-            ?? CheckCommand(look, context, archiver, origins)
-            ?? await CheckFailureAsync(look, context, fault, cancellation).ConfigureAwait(false)
-            ?? await CheckFlowAsync(look, context, archiver, cancellation).ConfigureAwait(false)
-            ?? look.Fine($"{archiver.LastArchivedWal} was archived at {archiver.LastArchivedTime:u}, no failure since");
+        return CheckMode(LayoutAdvice.Of(context.Deployment.Topology), fault, origins)
+            ?? CheckCommand(context, archiver, origins)
+            ?? await CheckFailureAsync(probe, context, fault, cancellation).ConfigureAwait(false)
+            ?? await CheckFlowAsync(probe, context, archiver, cancellation).ConfigureAwait(false)
+            ?? Verdict.Fine(
+                $"{archiver.LastArchivedWal} was archived at {archiver.LastArchivedTime:u}, no failure since");
     }
 
-    private static DrCheck? CheckMode(
-        Look look, LayoutAdvice advice, ArchiverFault? fault, IReadOnlyList<PgSettingOrigin> origins)
+    private static DrCheck? CheckMode(LayoutAdvice advice, ArchiverFault? fault, IReadOnlyList<PgSettingOrigin> origins)
     {
         if (fault is not { IsOff: true })
         {
             return null;
         }
 
-        if (Override(look, advice, origins, "archive_mode") is { } found)
+        if (Override(advice, origins, "archive_mode") is { } found)
         {
             return found;
         }
 
         // Patroni's flag comes a loop later, and is also set for any other setting. So PostgreSQL's own one counts.
         return origins.Any(origin => origin is { Name: "archive_mode", PendingRestart: true })
-            ? look.Fault(
+            ? Verdict.Fault(
                 "restart-pending",
                 "archive_mode is off, and the new value is pending a restart of PostgreSQL",
                 "Run Enable-PgWalArchiving -Restart. A reload is not enough for archive_mode.")
-            : look.Fault("mode-off", fault.Finding, advice.EnableArchiving);
+            : Verdict.Fault("mode-off", fault.Finding, advice.EnableArchiving);
     }
 
     private static DrCheck? CheckCommand(
-        Look look, CheckContext context, PgArchiver archiver, IReadOnlyList<PgSettingOrigin> origins)
+        CheckContext context, PgArchiver archiver, IReadOnlyList<PgSettingOrigin> origins)
     {
         var advice = LayoutAdvice.Of(context.Deployment.Topology);
         if (archiver.ArchiveLibrary is { } library)
         {
-            return look.Fault(
+            return Verdict.Fault(
                 "library-set",
                 $"archive_library is {library}: PostgreSQL ignores archive_command, so pgBackRest never runs",
                 $"Remove archive_library from {advice.Settings}, or run ALTER SYSTEM RESET archive_library.");
@@ -120,26 +121,25 @@ internal sealed class ArchivingDiagnosis : ICheck
         }
 
         var command = ShownValue.Of("archive_command", archiver.ArchiveCommand ?? "empty");
-        return Override(look, advice, origins, "archive_command") ?? look.Fault(
+        return Override(advice, origins, "archive_command") ?? Verdict.Fault(
             "command-differs",
             $"archive_command is {command}: it is not pgBackRest's archive-push to the stanza {settings.Stanza}",
             advice.EnableArchiving + OtherArchiver.Caveat(context.Deployment.Topology, archiver.ArchiveCommand));
     }
 
     // ALTER SYSTEM writes to a file that PostgreSQL reads last. It overrides Patroni's settings.
-    private static DrCheck? Override(
-        Look look, LayoutAdvice advice, IReadOnlyList<PgSettingOrigin> origins, string name)
+    private static DrCheck? Override(LayoutAdvice advice, IReadOnlyList<PgSettingOrigin> origins, string name)
     {
         var origin = origins.FirstOrDefault(origin => origin.Name == name);
         var isOverride = advice.IsAlterSystemAnOverride && UnixPath.Name(origin?.File ?? "") == AutoConf.FileName;
-        return !isOverride ? null : look.Fault(
+        return !isOverride ? null : Verdict.Fault(
             "overridden",
             $"ALTER SYSTEM has set {name} to '{ShownValue.Of(name, origin!.Value)}', which overrides Patroni's setting",
             $"Run ALTER SYSTEM RESET {name} in psql on the node, then Enable-PgWalArchiving.");
     }
 
     private static async Task<DrCheck?> CheckFailureAsync(
-        Look look, CheckContext context, ArchiverFault? fault, CancellationToken cancellation)
+        DiagnosisProbe probe, CheckContext context, ArchiverFault? fault, CancellationToken cancellation)
     {
         if (fault is not { IsOff: false, Finding: var finding })
         {
@@ -147,29 +147,29 @@ internal sealed class ArchivingDiagnosis : ICheck
         }
 
         const string Id = "failing";
-        var cause = context.CauseOn(look.Node.Name, "storage", "s3", "stanza");
-        var said = await LastErrorAsync(look, context, cancellation).ConfigureAwait(false);
+        var cause = context.CauseOn(probe.Node.Name, "storage", "s3", "stanza");
+        var said = await LastErrorAsync(probe, context, cancellation).ConfigureAwait(false);
         if (said is { Code: { } code })
         {
             var push = new ObservingCommand("pgbackrest", "archive-push")
             {
                 User = context.Deployment.Topology.Postgres?.User,
             };
-            var failure = PgBackRestErrors.From(look.Node.Name, push, code, said.Text);
+            var failure = PgBackRestErrors.From(probe.Node.Name, push, code, said.Text);
             var text = $"{finding}: [{code:000}] {said.Text.TrimEnd('.')}";
-            return look.Fault(Id, text, failure.Remedy) with { CausedBy = cause };
+            return Verdict.Fault(Id, text, failure.Remedy) with { CausedBy = cause };
         }
 
         var remedy = cause is null
             ? "See the output of archive-push in PostgreSQL's log on the node, or pgBackRest's log in "
                 + "/var/log/pgbackrest."
             : "Correct the cause first. PostgreSQL retries by itself, once a minute.";
-        return look.Fault(Id, finding, remedy) with { CausedBy = cause };
+        return Verdict.Fault(Id, finding, remedy) with { CausedBy = cause };
     }
 
     // PostgreSQL writes the output of the command to its log file, or else to the journal of Patroni.
     private static async Task<ConsoleLine?> LastErrorAsync(
-        Look look, CheckContext context, CancellationToken cancellation)
+        DiagnosisProbe probe, CheckContext context, CancellationToken cancellation)
     {
         var (lines, failure) = await DrException.TryAsync(ReadAsync).ConfigureAwait(false);
 
@@ -178,24 +178,24 @@ internal sealed class ArchivingDiagnosis : ICheck
             ? logged with { Text = ServiceError.Of(logged.Text, isPermanent: false).Line }
             : null;
         var found = last is null ? "no pgBackRest error" : $"[{last.Code:000}] {last.Text}";
-        look.Saw(LayoutAdvice.Of(context.Deployment.Topology).Logs, failure?.Message ?? found);
+        probe.Saw(LayoutAdvice.Of(context.Deployment.Topology).Logs, failure?.Message ?? found);
         return last;
 
         async Task<IEnumerable<string>> ReadAsync()
         {
             var log = await ServiceLog
-                .FindAsync(context.Deployment.Topology, look.Node, NodeRole.Postgres, cancellation)
+                .FindAsync(context.Deployment.Topology, probe.Node, NodeRole.Postgres, cancellation)
                 .ConfigureAwait(false);
-            return await log.ReadLinesAsync(look.Node, TimeSpan.FromDays(1), cancellation).ConfigureAwait(false);
+            return await log.ReadLinesAsync(probe.Node, TimeSpan.FromDays(1), cancellation).ConfigureAwait(false);
         }
     }
 
     private static async Task<DrCheck?> CheckFlowAsync(
-        Look look, CheckContext context, PgArchiver archiver, CancellationToken cancellation)
+        DiagnosisProbe probe, CheckContext context, PgArchiver archiver, CancellationToken cancellation)
     {
         if (archiver.WaitingCount >= ManyWaiting)
         {
-            return look.Doubt(
+            return Verdict.Doubt(
                 "behind",
                 $"{archiver.WaitingCount} segments ({ByteSize.ToText(archiver.WaitingBytes)}) are waiting to "
                 + $"be archived, the oldest for {archiver.OldestWaiting?.TotalMinutes:0} min",
@@ -205,16 +205,16 @@ internal sealed class ArchivingDiagnosis : ICheck
 
         if (archiver.ArchiveTimeout is null)
         {
-            return look.Doubt(
+            return Verdict.Doubt(
                 "no-timeout",
                 "archive_timeout is 0: a segment is archived only when it is full, so a quiet database can lose "
                     + "hours of changes",
                 LayoutAdvice.Of(context.Deployment.Topology).SetTimeout);
         }
 
-        var limit = await ReadArchiver.PushQueueMaxAsync(context.Deployment.Topology, look.Node, cancellation)
+        var limit = await ReadArchiver.PushQueueMaxAsync(context.Deployment.Topology, probe.Node, cancellation)
             .ConfigureAwait(false);
-        return limit is null ? null : look.Doubt(
+        return limit is null ? null : Verdict.Doubt(
             "may-drop",
             $"archive-push-queue-max is {ByteSize.ToText(limit.Value)}: if more WAL is queued, pgBackRest drops it, "
             + "and the archive has a gap",

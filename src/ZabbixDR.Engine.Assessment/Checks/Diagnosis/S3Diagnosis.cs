@@ -52,9 +52,9 @@ internal sealed class S3Diagnosis : ICheck
         var results = new List<DrCheck>();
         foreach (var repository in RepositoryHost.ReachedBy(context.Deployment.Topology, node.Definition).Where(IsS3))
         {
-            var look = new Look(this, node);
-            results.AddRange(await CheckAsync(context, look, configuration, repository, cancellation)
-                .ConfigureAwait(false));
+            var probe = new DiagnosisProbe(this, node);
+            var found = await CheckAsync(context, probe, configuration, repository, cancellation).ConfigureAwait(false);
+            results.AddRange(found.Select(probe.Complete));
         }
 
         return results;
@@ -62,13 +62,13 @@ internal sealed class S3Diagnosis : ICheck
 
     private static async Task<IReadOnlyList<DrCheck>> CheckAsync(
         CheckContext context,
-        Look look,
+        DiagnosisProbe probe,
         PgBackRestOnNode configuration,
         RepositorySettings repository,
         CancellationToken cancellation)
     {
         var store = ObjectStoreOnNode.Of(configuration, context.Deployment.PgBackRest.Stanza, repository);
-        var drift = Drift(look, configuration, store, repository);
+        var drift = Drift(configuration, store, repository);
         if (store.Endpoint is null)
         {
             return [drift!];
@@ -77,29 +77,29 @@ internal sealed class S3Diagnosis : ICheck
         DrCheck? fault;
         try
         {
-            fault = await CheckConnectionAsync(look, store, cancellation).ConfigureAwait(false)
-                ?? await CheckUriStyleAsync(look, store, cancellation).ConfigureAwait(false)
-                ?? await CheckAnswerAsync(context, look, store, repository, cancellation).ConfigureAwait(false);
+            fault = await CheckConnectionAsync(probe, store, cancellation).ConfigureAwait(false)
+                ?? await CheckUriStyleAsync(probe, store, cancellation).ConfigureAwait(false)
+                ?? await CheckAnswerAsync(context, probe, store, repository, cancellation).ConfigureAwait(false);
         }
         catch (DrException failure)
         {
-            fault = look.Unknown(failure);
+            fault = Verdict.Unknown(failure);
         }
 
         return (drift, fault) switch
         {
-            (null, null) => [look.Fine($"the node's keys give access to the bucket {store.Bucket}")],
+            (null, null) => [Verdict.Fine($"the node's keys give access to the bucket {store.Bucket}")],
             ({ } one, null) => [one],
             (null, { } one) => [one],
-            var (first, second) => [first, second with { CausedBy = first.Id }],
+            var (first, second) => [first, second with { CausedBy = probe.Complete(first).Id }],
         };
     }
 
     private static DrCheck? Drift(
-        Look look, PgBackRestOnNode configuration, ObjectStoreOnNode store, RepositorySettings repository)
+        PgBackRestOnNode configuration, ObjectStoreOnNode store, RepositorySettings repository)
     {
         var differences = store.Differences(repository);
-        return differences.Count == 0 ? null : look.Doubt(
+        return differences.Count == 0 ? null : Verdict.Doubt(
             "settings-differ",
             $"{configuration.Path} differs from the topology file: {string.Join("; ", differences)}",
             "If the topology file is right, run Install-PgBackRestConfiguration. Otherwise correct the topology file.");
@@ -107,56 +107,56 @@ internal sealed class S3Diagnosis : ICheck
 
     // Without a signature, a store answers with 403 or a redirection. Any answer will do. It has the store's clock.
     private static async Task<DrCheck?> CheckConnectionAsync(
-        Look look, ObjectStoreOnNode store, CancellationToken cancellation)
+        DiagnosisProbe probe, ObjectStoreOnNode store, CancellationToken cancellation)
     {
-        var asked = await look.RunAsync(store.Ask(), cancellation).ConfigureAwait(false);
+        var asked = await probe.RunAsync(store.Ask(), cancellation).ConfigureAwait(false);
         if (asked.ExitCode == 0)
         {
             var answered = Clock.Now;
-            var clock = await NodeClock.ReadAsync(look.Node, cancellation).ConfigureAwait(false);
-            return CheckClock(look, asked.Output, answered + clock.Skew);
+            var clock = await NodeClock.ReadAsync(probe.Node, cancellation).ConfigureAwait(false);
+            return CheckClock(probe, asked.Output, answered + clock.Skew);
         }
 
         var error = asked.Error.Trim().Split('\n')[^1];
-        return OfCurl(look, asked.ExitCode, store.Address.Host, $"{store.Address}", error);
+        return OfCurl(asked.ExitCode, store.Address.Host, $"{store.Address}", error);
     }
 
     // The exit codes of curl(1).
-    private static DrCheck OfCurl(Look look, int exitCode, string name, string address, string error) => exitCode switch
+    private static DrCheck OfCurl(int exitCode, string name, string address, string error) => exitCode switch
     {
-        6 => look.Fault(
+        6 => Verdict.Fault(
             "name-unknown",
             $"the node cannot resolve the name {name}",
             "Correct repo-s3-endpoint, or DNS on the node."),
-        7 => look.Fault(
+        7 => Verdict.Fault(
             "unreachable",
             $"nothing accepts connections at {address}: {error}",
             "Check that the store is running. Also check repo-storage-port, and any firewall between the node "
                 + "and the store."),
-        28 => look.Fault(
+        28 => Verdict.Fault(
             "silent",
             $"{address} does not answer: {error}",
             "Check that the store is running, and that no firewall drops packets. Until it answers, archiving stalls "
                 + "and WAL accumulates on the primary."),
-        58 or 60 or 77 => look.Fault(
+        58 or 60 or 77 => Verdict.Fault(
             "certificate",
             $"the node does not trust the certificate of {name}: {error}",
             "Set repo-storage-ca-file to the CA certificate of the store, or renew the certificate. "
             + "Do not use repo-storage-verify-tls=n: a man in the middle could read the backups."),
-        35 or 56 => look.Fault(
+        35 or 56 => Verdict.Fault(
             "no-tls",
             $"{address} does not speak TLS correctly: {error}",
             "Check repo-storage-port, and which service listens there. "
             + "A store without TLS needs http:// before its endpoint, and pgBackRest 2.58 or later."),
-        127 => look.Doubt(
+        127 => Verdict.Doubt(
             "curl-missing",
             "curl is not installed, so the connection to the store cannot be checked",
             "Install curl on the node."),
-        _ => look.Fault("no-answer", $"{address} did not respond to curl: {error}", "See curl's error message."),
+        _ => Verdict.Fault("no-answer", $"{address} did not respond to curl: {error}", "See curl's error message."),
     };
 
     // S3 refuses a request whose time differs by 15 minutes (RequestTimeTooSkewed in the Amazon S3 API reference).
-    private static DrCheck? CheckClock(Look look, string headers, DateTimeOffset own)
+    private static DrCheck? CheckClock(DiagnosisProbe probe, string headers, DateTimeOffset own)
     {
         const string Header = "date:";
         var line = headers.Split('\n')
@@ -168,9 +168,9 @@ internal sealed class S3Diagnosis : ICheck
         }
 
         var skew = own - store;
-        look.Saw("the clock of the node, compared with the store", $"{skew.TotalSeconds:0} s");
+        probe.Saw("the clock of the node, compared with the store", $"{skew.TotalSeconds:0} s");
         var direction = skew < TimeSpan.Zero ? "behind" : "ahead of";
-        return skew.Duration() < TimeSpan.FromMinutes(15) ? null : look.Fault(
+        return skew.Duration() < TimeSpan.FromMinutes(15) ? null : Verdict.Fault(
             "clock-skew",
             $"the clock of the node is {skew.Duration().TotalMinutes:0} min {direction} the store: it refuses requests",
             "See chronyc tracking or timedatectl on the node. "
@@ -178,7 +178,7 @@ internal sealed class S3Diagnosis : ICheck
     }
 
     private static async Task<DrCheck?> CheckUriStyleAsync(
-        Look look, ObjectStoreOnNode store, CancellationToken cancellation)
+        DiagnosisProbe probe, ObjectStoreOnNode store, CancellationToken cancellation)
     {
         if (store.IsPathStyle || store.StorageHost is not null)
         {
@@ -186,8 +186,8 @@ internal sealed class S3Diagnosis : ICheck
         }
 
         var host = $"{store.Bucket}.{store.Address.Host}";
-        var resolved = await look.RunAsync(NameLookup.Command(host), cancellation).ConfigureAwait(false);
-        return resolved.ExitCode == 0 ? null : look.Fault(
+        var resolved = await probe.RunAsync(NameLookup.Command(host), cancellation).ConfigureAwait(false);
+        return resolved.ExitCode == 0 ? null : Verdict.Fault(
             "uri-style",
             $"pgBackRest uses the host name {host} for the bucket, and the node cannot resolve it",
             "Most stores other than Amazon S3 need repo-s3-uri-style=path. "
@@ -198,23 +198,23 @@ internal sealed class S3Diagnosis : ICheck
     // no fault of the store.
     private static async Task<DrCheck?> CheckAnswerAsync(
         CheckContext context,
-        Look look,
+        DiagnosisProbe probe,
         ObjectStoreOnNode store,
         RepositorySettings repository,
         CancellationToken cancellation)
     {
         var pgBackRest = context.Deployment.PgBackRest;
         var (content, unread) = await DrException.TryAsync(
-            () => pgBackRest.ReadAsync(look.Node, repository.Number, cancellation)).ConfigureAwait(false);
+            () => pgBackRest.ReadAsync(probe.Node, repository.Number, cancellation)).ConfigureAwait(false);
         var failure = unread ?? content!.Failures.FirstOrDefault(IsOfStore);
         var refusal = failure is null ? null : S3Refusal.Find(failure.ProgramError);
         var answer = failure is null ? "the repository can be read" : refusal?.Answer ?? failure.Id;
-        look.Saw($"pgbackrest info --repo={repository.Number}", answer);
+        probe.Saw($"pgbackrest info --repo={repository.Number}", answer);
         return (failure, refusal) switch
         {
             (null, _) => null,
-            (_, null) => look.Fault("refused", failure),
-            _ => look.Fault(refusal.Id, refusal.Finding(store), refusal.Remedy),
+            (_, null) => Verdict.Fault("refused", failure),
+            _ => Verdict.Fault(refusal.Id, refusal.Finding(store), refusal.Remedy),
         };
     }
 

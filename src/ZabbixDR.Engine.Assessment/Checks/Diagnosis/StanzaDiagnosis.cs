@@ -50,12 +50,15 @@ internal sealed class StanzaDiagnosis : ICheck
 
     public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
     {
-        var ofNodes = await CheckContext.OnEachAsync(
-            context.Servers,
-            async (node, stop) => [await CheckNodeAsync(context, node, stop).ConfigureAwait(false)],
-            cancellation).ConfigureAwait(false);
+        var ofNodes = await CheckContext.OnEachAsync(context.Servers, OnNodeAsync, cancellation).ConfigureAwait(false);
         var ofHosts = await CheckConnectionsAsync(context, cancellation).ConfigureAwait(false);
         return [.. ofNodes, .. ofHosts, .. await CheckRepositoriesAsync(context, cancellation).ConfigureAwait(false)];
+
+        async Task<IReadOnlyList<DrCheck>> OnNodeAsync(INode node, CancellationToken stop)
+        {
+            var probe = new DiagnosisProbe(this, node);
+            return [probe.Complete(await CheckNodeAsync(probe, context, stop).ConfigureAwait(false))];
+        }
     }
 
     private async Task<IEnumerable<DrCheck>> CheckConnectionsAsync(CheckContext context, CancellationToken cancellation)
@@ -68,33 +71,34 @@ internal sealed class StanzaDiagnosis : ICheck
             .Select(one => one with { Id = one.Status == CheckStatus.Error ? Id : $"{Id}.connection-failed" });
     }
 
-    private async Task<DrCheck> CheckNodeAsync(CheckContext context, INode node, CancellationToken cancellation)
+    private static async Task<DrCheck> CheckNodeAsync(
+        DiagnosisProbe probe, CheckContext context, CancellationToken cancellation)
     {
-        var (look, deployment) = (new Look(this, node), context.Deployment);
+        var (node, deployment) = (probe.Node, context.Deployment);
         try
         {
             var configuration = await PgBackRestOnNode.ReadAsync(deployment, node, cancellation).ConfigureAwait(false);
-            look.Saw(configuration.Path, $"{configuration.Text.Options.Count} options");
-            return CheckSection(look, deployment, configuration)
-                ?? await CheckStoppedAsync(look, deployment, cancellation).ConfigureAwait(false)
-                ?? await CheckAcceptedAsync(look, deployment, configuration, cancellation).ConfigureAwait(false)
-                ?? await CheckServerAsync(look, deployment, configuration, cancellation).ConfigureAwait(false)
-                ?? await CheckStandbyAsync(look, context, configuration, cancellation).ConfigureAwait(false)
-                ?? look.Fine($"{configuration.Path} matches the running server");
+            probe.Saw(configuration.Path, $"{configuration.Text.Options.Count} options");
+            return CheckSection(deployment, configuration)
+                ?? await CheckStoppedAsync(probe, deployment, cancellation).ConfigureAwait(false)
+                ?? await CheckAcceptedAsync(probe, deployment, configuration, cancellation).ConfigureAwait(false)
+                ?? await CheckServerAsync(probe, deployment, configuration, cancellation).ConfigureAwait(false)
+                ?? await CheckStandbyAsync(probe, context, configuration, cancellation).ConfigureAwait(false)
+                ?? Verdict.Fine($"{configuration.Path} matches the running server");
         }
         catch (DrException failure)
         {
             return failure.Id switch
             {
-                "ConfigurationMissing" => look.Fault("configuration-missing", failure),
-                "ConfigurationUnreadable" => look.Fault("configuration-unreadable", failure),
-                "PostgresNotRunning" => look.Fault("server-silent", failure),
-                _ => look.Unknown(failure),
+                "ConfigurationMissing" => Verdict.Fault("configuration-missing", failure),
+                "ConfigurationUnreadable" => Verdict.Fault("configuration-unreadable", failure),
+                "PostgresNotRunning" => Verdict.Fault("server-silent", failure),
+                _ => Verdict.Unknown(failure),
             };
         }
     }
 
-    private static DrCheck? CheckSection(Look look, DeploymentSession deployment, PgBackRestOnNode configuration)
+    private static DrCheck? CheckSection(DeploymentSession deployment, PgBackRestOnNode configuration)
     {
         var (stanza, stanzas) = (deployment.PgBackRest.Stanza, configuration.File.Stanzas);
         if (stanzas.Contains(stanza))
@@ -103,63 +107,65 @@ internal sealed class StanzaDiagnosis : ICheck
         }
 
         var others = stanzas.Count == 0 ? "no stanza" : string.Join(", ", stanzas.Select(name => $"[{name}]"));
-        return look.Fault(
+        return Verdict.Fault(
             "section-missing",
             $"{configuration.Path} has no section [{stanza}]; it has {others}",
             $"Correct pgbackrest.stanza in the topology file if it is wrong. Otherwise: {Install}");
     }
 
     private static async Task<DrCheck?> CheckStoppedAsync(
-        Look look, DeploymentSession deployment, CancellationToken cancellation)
+        DiagnosisProbe probe, DeploymentSession deployment, CancellationToken cancellation)
     {
-        var files = await StopFile.ReadAsync(deployment, look.Node, cancellation).ConfigureAwait(false);
-        look.Saw("stop files", string.Join(", ", files.Select(file => file.Path)));
-        return files is not [var first, ..] ? null : look.Fault(
+        var files = await StopFile.ReadAsync(deployment, probe.Node, cancellation).ConfigureAwait(false);
+        probe.Saw("stop files", string.Join(", ", files.Select(file => file.Path)));
+        return files is not [var first, ..] ? null : Verdict.Fault(
             "stopped",
             $"somebody ran pgbackrest stop: the file {first.Path} blocks backups and archiving",
             $"Find out why. Then run this as {first.User} on the node: {StopFile.StartOf(files)}");
     }
 
     private static async Task<DrCheck?> CheckAcceptedAsync(
-        Look look, DeploymentSession deployment, PgBackRestOnNode configuration, CancellationToken cancellation)
+        DiagnosisProbe probe, DeploymentSession deployment, PgBackRestOnNode configuration,
+        CancellationToken cancellation)
     {
         var client = deployment.PgBackRest;
-        var reader = client.ConfigurationOn(look.Node);
+        var reader = client.ConfigurationOn(probe.Node);
         var (complaints, failure) = await DrException.TryAsync(() => reader.ComplaintsAsync(cancellation))
             .ConfigureAwait(false);
         var said = string.Join("; ", complaints ?? []);
         var answer = failure?.Message ?? (said.Length == 0 ? "no error" : said);
-        look.Saw(client.StanzasCommand(look.Node).ToString(), answer);
-        return failure is { Id: "ConfigurationRefused" } ? look.Fault("configuration-refused", failure)
+        probe.Saw(client.StanzasCommand(probe.Node).ToString(), answer);
+        return failure is { Id: "ConfigurationRefused" } ? Verdict.Fault("configuration-refused", failure)
             : said.Length == 0 ? null
-            : look.Doubt(
+            : Verdict.Doubt(
                 "configuration-doubtful",
                 $"pgBackRest reports about {configuration.Path}: {said}",
                 "Correct the option: pgBackRest ignores options that it does not recognize.");
     }
 
     private static async Task<DrCheck?> CheckServerAsync(
-        Look look, DeploymentSession deployment, PgBackRestOnNode configuration, CancellationToken cancellation)
+        DiagnosisProbe probe, DeploymentSession deployment, PgBackRestOnNode configuration,
+        CancellationToken cancellation)
     {
         var (postgres, stanza) = (deployment.Postgres, deployment.PgBackRest.Stanza);
-        var place = await postgres.GetPlaceAsync(look.Node, cancellation).ConfigureAwait(false);
-        look.Saw("data_directory of the server", place.DataDirectory);
+        var place = await postgres.GetPlaceAsync(probe.Node, cancellation).ConfigureAwait(false);
+        probe.Saw("data_directory of the server", place.DataDirectory);
         var settings = await postgres
-            .GetSettingsAsync(look.Node, ["port", "unix_socket_directories"], cancellation).ConfigureAwait(false);
+            .GetSettingsAsync(probe.Node, ["port", "unix_socket_directories"], cancellation).ConfigureAwait(false);
         var (port, sockets) = (settings["port"], settings["unix_socket_directories"]);
-        look.Saw("port and unix_socket_directories of the server", $"{port}, {sockets}");
+        probe.Saw("port and unix_socket_directories of the server", $"{port}, {sockets}");
         return Differs("data-directory-differs", ServerMismatch.OfPath(configuration.File, stanza, place.DataDirectory))
             ?? Differs("port-differs", ServerMismatch.OfPort(configuration.Text, stanza, port))
             ?? Differs("socket-differs", ServerMismatch.OfSocket(configuration.Text, stanza, sockets));
 
-        DrCheck? Differs(string id, ServerMismatch? mismatch) => mismatch is null ? null : look.Fault(
+        DrCheck? Differs(string id, ServerMismatch? mismatch) => mismatch is null ? null : Verdict.Fault(
             id,
             $"in {configuration.Path}, {mismatch}",
             $"Correct the postgres section in the topology file if it is wrong. Then: {Install}");
     }
 
     private static async Task<DrCheck?> CheckStandbyAsync(
-        Look look, CheckContext context, PgBackRestOnNode configuration, CancellationToken cancellation)
+        DiagnosisProbe probe, CheckContext context, PgBackRestOnNode configuration, CancellationToken cancellation)
     {
         if (!configuration.File.BacksUpFromStandby)
         {
@@ -170,7 +176,7 @@ internal sealed class StanzaDiagnosis : ICheck
         var hasStandby = state.Servers.Any(server => server.Postgres is { Failure: null, Status.IsInRecovery: true });
         var isNamed = ServerEntry.In(configuration.Text, context.Deployment.PgBackRest.Stanza).Count > 1;
         var reason = hasStandby ? "it names no other server (pg2-host)" : "no standby answers";
-        return hasStandby && isNamed ? null : look.Doubt(
+        return hasStandby && isNamed ? null : Verdict.Doubt(
             "no-standby",
             $"{configuration.Path} has backup-standby=y, but {reason}: pgbackrest backup fails",
             "Invoke-PgBackRestBackup and the scheduled jobs back up from the primary instead. Provide a standby, "
@@ -182,43 +188,44 @@ internal sealed class StanzaDiagnosis : ICheck
     {
         var state = await context.StateAsync(StateParts.ServerRoles, cancellation).ConfigureAwait(false);
         var primary = context.Deployment.Nodes.Get(state.RequireProvenPrimary().Name);
-        var (look, client) = (new Look(this, primary), context.Deployment.PgBackRest);
+        var (probe, deployment) = (new DiagnosisProbe(this, primary), context.Deployment);
         var cause = context.CauseOn(primary.Name, "storage", "s3");
         try
         {
-            var content = await client.ReadAsync(primary, null, cancellation).ConfigureAwait(false);
+            var content = await deployment.PgBackRest.ReadAsync(primary, null, cancellation).ConfigureAwait(false);
             var failures = string.Join("; ", content.Failures.Select(failure => failure.Id));
-            look.Saw("pgbackrest info", failures.Length == 0 ? "the stanza is in every repository" : failures);
+            probe.Saw("pgbackrest info", failures.Length == 0 ? "the stanza is in every repository" : failures);
             return content.Failures.Count > 0
                 ? [.. content.Failures.Select(Unreadable)]
-                : [await CheckDatabaseAsync(look, context.Deployment, cancellation).ConfigureAwait(false)];
+                : [probe.Complete(await CheckDatabaseAsync(probe, deployment, cancellation).ConfigureAwait(false))];
         }
         catch (DrException failure)
         {
             return [Unreadable(failure)];
         }
 
-        DrCheck Unreadable(DrException failure) => look.Fault(IdOf(failure), failure) with { CausedBy = cause };
+        DrCheck Unreadable(DrException failure) =>
+            probe.Complete(Verdict.Fault(IdOf(failure), failure)) with { CausedBy = cause };
     }
 
     private static async Task<DrCheck> CheckDatabaseAsync(
-        Look look, DeploymentSession deployment, CancellationToken cancellation)
+        DiagnosisProbe probe, DeploymentSession deployment, CancellationToken cancellation)
     {
-        var place = await deployment.Postgres.GetPlaceAsync(look.Node, cancellation).ConfigureAwait(false);
-        var stanzas = await deployment.PgBackRest.StanzasAsync(look.Node, cancellation).ConfigureAwait(false);
+        var place = await deployment.Postgres.GetPlaceAsync(probe.Node, cancellation).ConfigureAwait(false);
+        var stanzas = await deployment.PgBackRest.StanzasAsync(probe.Node, cancellation).ConfigureAwait(false);
         foreach (var stanza in stanzas)
         {
             var (repository, version) = (stanza.Repository, stanza.PostgresVersion);
-            look.Saw($"the database in repository {repository}", $"{stanza.SystemIdentifier}, PostgreSQL {version}");
+            probe.Saw($"the database in repository {repository}", $"{stanza.SystemIdentifier}, PostgreSQL {version}");
             switch (StanzaMismatch.Of(stanza, place))
             {
                 case { IsOfOtherVersion: true }:
-                    return look.Fault(
+                    return Verdict.Fault(
                         "other-version",
                         $"the stanza in repository {repository} is for PostgreSQL {version}, not {place.Version}",
                         "After a major upgrade, run Initialize-PgBackRestStanza -Upgrade. Then take a full backup.");
                 case not null:
-                    return look.Fault(
+                    return Verdict.Fault(
                         "other-database",
                         $"the stanza in repository {repository} belongs to the database {stanza.SystemIdentifier}, "
                         + $"but the system identifier of the server is {place.SystemIdentifier}",
@@ -226,7 +233,8 @@ internal sealed class StanzaDiagnosis : ICheck
             }
         }
 
-        return look.Fine($"the stanza {deployment.PgBackRest.Stanza} is in every repository and matches the database");
+        return Verdict.Fine(
+            $"the stanza {deployment.PgBackRest.Stanza} is in every repository and matches the database");
     }
 
     private static string IdOf(DrException failure) => (failure.Id, failure.Kind) switch

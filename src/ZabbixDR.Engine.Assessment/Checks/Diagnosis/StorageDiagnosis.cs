@@ -59,35 +59,39 @@ internal sealed class StorageDiagnosis : ICheck
         var repositories = RepositoryHost.ReachedBy(context.Deployment.Topology, node.Definition).Where(IsDirectory);
         foreach (var repository in repositories)
         {
-            var (look, access) = (new Look(this, node), new RepositoryAccess(context.Deployment, node, repository));
-            results.Add(await CheckAsync(look, access, repository, user, cancellation).ConfigureAwait(false));
+            var probe = new DiagnosisProbe(this, node);
+            var access = new RepositoryAccess(context.Deployment, node, repository);
+            var result = await CheckAsync(probe, access, repository, user, cancellation).ConfigureAwait(false);
+            results.Add(probe.Complete(result));
         }
 
         return results;
     }
 
     private static async Task<DrCheck> CheckAsync(
-        Look look, RepositoryAccess access, RepositorySettings repository, string user, CancellationToken cancellation)
+        DiagnosisProbe probe, RepositoryAccess access, RepositorySettings repository, string user,
+        CancellationToken cancellation)
     {
         try
         {
-            return await CheckServerAsync(look, repository, cancellation).ConfigureAwait(false)
-                ?? await CheckMountAsync(look, repository, cancellation).ConfigureAwait(false)
-                ?? await CheckPermissionsAsync(look, access, repository, user, cancellation).ConfigureAwait(false)
-                ?? await CheckOwnersAsync(look, access, repository, user, cancellation).ConfigureAwait(false)
-                ?? await CheckRoomAsync(look, repository.Path, user, cancellation).ConfigureAwait(false)
-                ?? look.Fine($"{user} can write to {repository.Path}, and it has free space");
+            return await CheckServerAsync(probe, repository, cancellation).ConfigureAwait(false)
+                ?? await CheckMountAsync(probe, repository, cancellation).ConfigureAwait(false)
+                ?? await CheckPermissionsAsync(probe, access, repository, user, cancellation).ConfigureAwait(false)
+                ?? await CheckOwnersAsync(probe, access, repository, user, cancellation).ConfigureAwait(false)
+                ?? await CheckRoomAsync(probe, repository.Path, user, cancellation).ConfigureAwait(false)
+                ?? Verdict.Fine($"{user} can write to {repository.Path}, and it has free space");
         }
         catch (DrException failure) when (NodeErrors.IsCommandTimedOut(failure))
         {
             // If the node itself does not answer, nothing is known about its storage.
-            return await look.WhyUnreachableAsync(cancellation).ConfigureAwait(false) is { } unreachable
-                ? look.Unknown(unreachable)
-                : look.Fault("hangs", $"{repository.Path} does not answer: {failure.Message}", WhenHanging(repository));
+            return await probe.WhyUnreachableAsync(cancellation).ConfigureAwait(false) is { } unreachable
+                ? Verdict.Unknown(unreachable)
+                : Verdict.Fault(
+                    "hangs", $"{repository.Path} does not answer: {failure.Message}", WhenHanging(repository));
         }
         catch (DrException failure)
         {
-            return failure.Id == "RepositoryStale" ? look.Fault("stale", failure) : look.Unknown(failure);
+            return failure.Id == "RepositoryStale" ? Verdict.Fault("stale", failure) : Verdict.Unknown(failure);
         }
     }
 
@@ -100,29 +104,29 @@ internal sealed class StorageDiagnosis : ICheck
         : $"Check the node's kernel log and the device. {IfGone(repository)}".TrimEnd();
 
     private static async Task<DrCheck?> CheckServerAsync(
-        Look look, RepositorySettings repository, CancellationToken cancellation)
+        DiagnosisProbe probe, RepositorySettings repository, CancellationToken cancellation)
     {
         if (repository is not { Type: RepositoryType.Nfs, Server: { } server })
         {
             return null;
         }
 
-        if ((await look.RunAsync(NameLookup.Command(server), cancellation).ConfigureAwait(false)).ExitCode != 0)
+        if ((await probe.RunAsync(NameLookup.Command(server), cancellation).ConfigureAwait(false)).ExitCode != 0)
         {
-            return look.Fault(
+            return Verdict.Fault(
                 "server-unknown",
                 $"the node cannot resolve the name {server}",
                 "Correct pgbackrest.repository.server in the topology file, or DNS on the node.");
         }
 
-        var closed = await PortTrial.WhyClosedAsync([look.Node], server, NfsPort, cancellation).ConfigureAwait(false);
-        look.Saw($"a connection to {server}, TCP {NfsPort}", closed ?? "no error");
-        if (closed is not null && await look.WhyUnreachableAsync(cancellation).ConfigureAwait(false) is { } failure)
+        var closed = await PortTrial.WhyClosedAsync([probe.Node], server, NfsPort, cancellation).ConfigureAwait(false);
+        probe.Saw($"a connection to {server}, TCP {NfsPort}", closed ?? "no error");
+        if (closed is not null && await probe.WhyUnreachableAsync(cancellation).ConfigureAwait(false) is { } failure)
         {
             throw failure;
         }
 
-        return closed is null ? null : look.Fault(
+        return closed is null ? null : Verdict.Fault(
             "server-silent",
             $"the node cannot connect to the file server {server}: {closed}",
             $"Check whether the server is running, and whether a firewall blocks TCP {NfsPort}. "
@@ -130,14 +134,14 @@ internal sealed class StorageDiagnosis : ICheck
     }
 
     private static async Task<DrCheck?> CheckMountAsync(
-        Look look, RepositorySettings repository, CancellationToken cancellation)
+        DiagnosisProbe probe, RepositorySettings repository, CancellationToken cancellation)
     {
         try
         {
-            await RepositoryGuard.DemandAsync(look.Node, repository, cancellation).ConfigureAwait(false);
+            await RepositoryGuard.DemandAsync(probe.Node, repository, cancellation).ConfigureAwait(false);
             if (repository.Mount is { } mount)
             {
-                look.Saw("/proc/self/mountinfo", $"{mount} is mounted as in the topology file");
+                probe.Saw("/proc/self/mountinfo", $"{mount} is mounted as in the topology file");
             }
 
             return null;
@@ -150,12 +154,13 @@ internal sealed class StorageDiagnosis : ICheck
                 "RepositoryReadOnly" => "read-only",
                 _ => "mount-differs",
             };
-            return look.Fault(id, failure);
+            return Verdict.Fault(id, failure);
         }
     }
 
     private static async Task<DrCheck?> CheckPermissionsAsync(
-        Look look, RepositoryAccess access, RepositorySettings repository, string user, CancellationToken cancellation)
+        DiagnosisProbe probe, RepositoryAccess access, RepositorySettings repository, string user,
+        CancellationToken cancellation)
     {
         var path = repository.Path;
         var closed = (await access.ReadAsync(cancellation).ConfigureAwait(false)).Closed;
@@ -164,21 +169,21 @@ internal sealed class StorageDiagnosis : ICheck
             User = user,
             TimeLimit = s_answer,
         };
-        var described = await look.RunAsync(stat, cancellation).ConfigureAwait(false);
+        var described = await probe.RunAsync(stat, cancellation).ConfigureAwait(false);
         if (described.ExitCode != 0 && repository.Type == RepositoryType.Nfs && closed is var (number, folder))
         {
-            return await OwnerDiffersAsync(look, access, number, folder, cancellation).ConfigureAwait(false);
+            return await OwnerDiffersAsync(access, number, folder, cancellation).ConfigureAwait(false);
         }
 
         if (described.ExitCode != 0)
         {
             return described.Error.Contains("No such file", StringComparison.Ordinal)
-                ? look.Fault(
+                ? Verdict.Fault(
                     "path-missing",
                     $"{path} does not exist",
                     "Mount the file system, or correct the path in the topology file. "
                     + "Initialize-PgBackRestStanza creates a new repository.")
-                : look.Fault(
+                : Verdict.Fault(
                     "denied",
                     $"{user} cannot access {path}: {described.Error.Trim()}",
                     $"Give {user} access to every parent directory.");
@@ -189,9 +194,9 @@ internal sealed class StorageDiagnosis : ICheck
             return null;
         }
 
-        if (await IsReadOnlyAsync(look, path, cancellation).ConfigureAwait(false))
+        if (await IsReadOnlyAsync(probe, path, cancellation).ConfigureAwait(false))
         {
-            return look.Fault(
+            return Verdict.Fault(
                 "read-only",
                 $"the file system of {path} is mounted read-only",
                 "See the kernel log of the node: a file system becomes read-only after an error. "
@@ -200,27 +205,28 @@ internal sealed class StorageDiagnosis : ICheck
 
         var owner = described.Output.Split(':')[0];
         return owner == user
-            ? look.Fault(
+            ? Verdict.Fault(
                 "not-writable",
                 $"{path} belongs to {user}, who cannot write to it: {described.Output.Trim()}",
                 $"Run chmod u+rwx {path}.")
-            : await OwnerDiffersAsync(look, access, found.Owner, path, cancellation).ConfigureAwait(false);
+            : await OwnerDiffersAsync(access, found.Owner, path, cancellation).ConfigureAwait(false);
     }
 
-    private static async Task<bool> IsReadOnlyAsync(Look look, string path, CancellationToken cancellation)
+    private static async Task<bool> IsReadOnlyAsync(DiagnosisProbe probe, string path, CancellationToken cancellation)
     {
         var command = new ObservingCommand("findmnt", "--noheadings", "--output=OPTIONS", "--target", path)
         {
             TimeLimit = s_answer,
         };
-        var mounted = await look.RunAsync(command, cancellation).ConfigureAwait(false);
+        var mounted = await probe.RunAsync(command, cancellation).ConfigureAwait(false);
 
         // If several file systems are mounted there, the last one is in use.
         return mounted.Output.Trim().Split('\n')[^1].Split(',').Contains("ro");
     }
 
     private static async Task<DrCheck?> CheckOwnersAsync(
-        Look look, RepositoryAccess access, RepositorySettings repository, string user, CancellationToken cancellation)
+        DiagnosisProbe probe, RepositoryAccess access, RepositorySettings repository, string user,
+        CancellationToken cancellation)
     {
         // find returns to the directory where it started. The user may not be allowed to enter that.
         string[] find =
@@ -229,35 +235,35 @@ internal sealed class StorageDiagnosis : ICheck
             "-o", "!", "-user", user, "!", "-writable", "-printf", "%U %p\\n", "-quit",
         ];
         var command = new ObservingCommand("env", ["--chdir=/", .. find]) { User = user, TimeLimit = s_list };
-        var found = await look.RunAsync(command, cancellation).ConfigureAwait(false);
+        var found = await probe.RunAsync(command, cancellation).ConfigureAwait(false);
         return found.Output.Trim().Split(' ', 2) is [var owner, var file]
-            ? await OwnerDiffersAsync(look, access, owner, file, cancellation).ConfigureAwait(false)
+            ? await OwnerDiffersAsync(access, owner, file, cancellation).ConfigureAwait(false)
             : null;
     }
 
     private static async Task<DrCheck> OwnerDiffersAsync(
-        Look look, RepositoryAccess access, string owner, string file, CancellationToken cancellation)
+        RepositoryAccess access, string owner, string file, CancellationToken cancellation)
     {
         var numbers = await access.ReadNumbersAsync(cancellation).ConfigureAwait(false);
-        return look.Fault("owner-differs", access.RepositoryOwnerDiffers(owner, file, numbers));
+        return Verdict.Fault("owner-differs", access.RepositoryOwnerDiffers(owner, file, numbers));
     }
 
     private static async Task<DrCheck?> CheckRoomAsync(
-        Look look, string path, string user, CancellationToken cancellation)
+        DiagnosisProbe probe, string path, string user, CancellationToken cancellation)
     {
         var command = DiskSpace.Command(user, path) with { TimeLimit = s_answer };
-        var room = await look.RunAsync(command, cancellation).ConfigureAwait(false);
+        var room = await probe.RunAsync(command, cancellation).ConfigureAwait(false);
         if (DiskSpace.Of(path, room) is not { Free: { } free } disk)
         {
             var finding = $"df does not show the free space of {path}: {room.Error.Trim()}";
-            return look.Doubt("room-unknown", finding, "Run df -h on the node.");
+            return Verdict.Doubt("room-unknown", finding, "Run df -h on the node.");
         }
 
         const string Remedy =
             "Enlarge the file system, or remove backup sets. Until then, WAL accumulates on the primary.";
         var left = NodeDisks.LacksInodes(disk) ? $"{disk.FreeInodes} inodes" : ByteSize.ToText(free);
         return NodeDisks.LacksInodes(disk) || free < LeastRoom
-            ? look.Fault("full", $"the file system of {path} has only {left} free", Remedy)
+            ? Verdict.Fault("full", $"the file system of {path} has only {left} free", Remedy)
             : null;
     }
 }

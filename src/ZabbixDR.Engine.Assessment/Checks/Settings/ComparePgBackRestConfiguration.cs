@@ -54,7 +54,7 @@ public static class ComparePgBackRestConfiguration
         await foreach (var outcome in outcomes.ConfigureAwait(false))
         {
             var node = outcome.Node;
-            checks.AddRange(outcome.Value.Checks ?? [Comparison.Unknown(FileId, node.Name, outcome.Failure!)]);
+            checks.AddRange(outcome.Value.Checks ?? [Verdict.Unknown(FileId, node.Name, outcome.Failure!)]);
 
             // A repository host needs other options than the servers.
             if (outcome.Value.Configuration is { } configuration
@@ -72,9 +72,9 @@ public static class ComparePgBackRestConfiguration
     internal static async Task<IReadOnlyList<DrCheck>> CompareSecretsAndVariablesAsync(
         DeploymentSession deployment, INode node, string path, CancellationToken cancellation) =>
     [
-        .. await Comparison.OrUnknownAsync(
+        .. await Verdict.OrUnknownAsync(
             SecretId, node.Name, () => SecretsAsync(deployment, node, path, cancellation)).ConfigureAwait(false),
-        .. await Comparison.OrUnknownAsync(
+        .. await Verdict.OrUnknownAsync(
             EnvironmentId, node.Name, () => EnvironmentAsync(deployment, node, cancellation)).ConfigureAwait(false),
     ];
 
@@ -89,19 +89,19 @@ public static class ComparePgBackRestConfiguration
         var access = await reader.DescribeAsync(path, cancellation).ConfigureAwait(false);
         var entries = await PgBackRestEntries.WithoutSecretsAsync(deployment, node, cancellation).ConfigureAwait(false);
         var secrets = await CompareSecretsAndVariablesAsync(deployment, node, path, cancellation).ConfigureAwait(false);
-        var accepted = await Comparison.OrUnknownAsync(
+        var accepted = await Verdict.OrUnknownAsync(
             AcceptedId,
             name,
             async () => [Accepted(name, await reader.ComplaintsAsync(cancellation).ConfigureAwait(false))])
             .ConfigureAwait(false);
         return (
             [
-                Comparison.Pass(FileId, name, null, path),
-                Comparison.Same(Prefix + "owner", name, $"{user}:{user} 640", access),
+                Verdict.Pass(name, null, path) with { Id = FileId },
+                Verdict.Same(Prefix + "owner", name, $"{user}:{user} 640", access),
                 .. entries.Where(entry => entry is { IsDefault: false, IsSecret: false })
                     .Select(entry => Option(name, entry, entry.ValueIn(configuration.Text, client.Stanza))),
                 .. secrets,
-                Duplicates(name, configuration.Text),
+                Duplicates(name, configuration.Text) with { Id = DuplicateId },
                 .. accepted,
             ],
             configuration);
@@ -119,16 +119,17 @@ public static class ComparePgBackRestConfiguration
         var check = conflicts switch
         {
             null when failure!.Kind == DrErrorKind.Permission =>
-                Verdict.Skipped(node.Name, "the login user cannot read Patroni's settings") with { Id = EnvironmentId },
-            null => Comparison.Unknown(EnvironmentId, node.Name, failure!),
-            [] => Comparison.Pass(EnvironmentId, node.Name, Expected, Expected),
-            _ => Comparison.Fail(
-                EnvironmentId, node.Name, Expected, actual, $"{actual} overrides pgBackRest's configuration") with
-            {
-                Remediation = "Remove the variable, or correct the topology file.",
-            },
+                Verdict.Skipped(node.Name, "the login user cannot read Patroni's settings"),
+            null => Verdict.Unknown(EnvironmentId, node.Name, failure!),
+            [] => Verdict.Pass(node.Name, Expected, Expected),
+            _ => Verdict.Fail(
+                node.Name,
+                Expected,
+                actual,
+                $"{actual} overrides pgBackRest's configuration",
+                "Remove the variable, or correct the topology file."),
         };
-        return [check];
+        return [check with { Id = EnvironmentId }];
     }
 
     private static DrCheck Option(string node, ConfigurationEntry entry, string? value)
@@ -137,22 +138,20 @@ public static class ComparePgBackRestConfiguration
         var expected = $"{entry.Name}={entry.Value}";
         if (entry.IsMetBy(value))
         {
-            return Comparison.Pass(Id, node, expected, expected);
+            return Verdict.Pass(node, expected, expected) with { Id = Id };
         }
 
         var actual = value is null ? "absent" : $"{entry.Name}={value}";
         var finding = $"{entry.Name} is {value ?? "absent"}, but the topology file requires {entry.Value}";
         var isProtected = entry.Name.Split('-') is [['r', 'e', 'p', 'o', ..], "type"]
             && HostOptions.IsProtectedType(value);
-        return Comparison.Fail(Id, node, expected, actual, finding) with
+        var remedy = entry.Name switch
         {
-            Remediation = entry.Name switch
-            {
-                _ when isProtected => HostOptions.TypeRemedy(entry.Name, value!),
-                _ when entry.Name.Contains("-retention-", StringComparison.Ordinal) => RetentionRemedy,
-                _ => "Run Install-PgBackRestConfiguration, or correct the topology file.",
-            },
+            _ when isProtected => HostOptions.TypeRemedy(entry.Name, value!),
+            _ when entry.Name.Contains("-retention-", StringComparison.Ordinal) => RetentionRemedy,
+            _ => "Run Install-PgBackRestConfiguration, or correct the topology file.",
         };
+        return Verdict.Fail(node, expected, actual, finding, remedy) with { Id = Id };
     }
 
     private static async Task<IReadOnlyList<DrCheck>> SecretsAsync(
@@ -187,17 +186,15 @@ public static class ComparePgBackRestConfiguration
         var expected = $"{entry.Name} as in the topology file";
         if (value == entry.Value)
         {
-            return Comparison.Pass(SecretId, node, expected, expected);
+            return Verdict.Pass(node, expected, expected) with { Id = SecretId };
         }
 
         var (actual, finding) = value is null
             ? ("absent", $"{entry.Name} is absent")
             : ("different", $"{entry.Name} is not the secret in the topology file");
-        return Comparison.Fail(SecretId, node, expected, actual, finding) with
-        {
-            Remediation = "Correct the secret, or run Install-PgBackRestConfiguration. "
-                + "It tests that the secret opens the repository before it writes the file.",
-        };
+        const string Remedy = "Correct the secret, or run Install-PgBackRestConfiguration. "
+            + "It tests that the secret opens the repository before it writes the file.";
+        return Verdict.Fail(node, expected, actual, finding, Remedy) with { Id = SecretId };
     }
 
     private static DrCheck Duplicates(string node, ConfigurationText text)
@@ -207,9 +204,8 @@ public static class ComparePgBackRestConfiguration
             .Where(same => same.Count() > 1 && !OptionNames.IsList(same.Key.Name))
             .Select(same => $"[{same.Key.Section}] {same.Key.Name}").ToList();
         return duplicates.Count == 0
-            ? Comparison.Pass(DuplicateId, node, Expected, Expected)
-            : Comparison.Warn(
-                DuplicateId,
+            ? Verdict.Pass(node, Expected, Expected)
+            : Verdict.Warn(
                 node,
                 Expected,
                 string.Join(", ", duplicates),
@@ -220,13 +216,11 @@ public static class ComparePgBackRestConfiguration
     private static DrCheck Accepted(string node, IReadOnlyList<string> complaints)
     {
         const string Expected = "accepted by pgBackRest";
+        const string Remedy = "Remove the option, or install a pgBackRest version that supports it.";
         var actual = string.Join("; ", complaints);
         return complaints.Count == 0
-            ? Comparison.Pass(AcceptedId, node, Expected, Expected)
-            : Comparison.Fail(AcceptedId, node, Expected, actual, $"pgBackRest reports: {actual}") with
-            {
-                Remediation = "Remove the option, or install a pgBackRest version that supports it.",
-            };
+            ? Verdict.Pass(node, Expected, Expected) with { Id = AcceptedId }
+            : Verdict.Fail(node, Expected, actual, $"pgBackRest reports: {actual}", Remedy) with { Id = AcceptedId };
     }
 
     // The options in the topology were compared with it. This finds differences in all others too, except in
@@ -234,23 +228,21 @@ public static class ComparePgBackRestConfiguration
     private static IEnumerable<DrCheck> CompareNodes(List<string> names, List<PgBackRestOnNode> found)
     {
         const string Expected = "the same on each node";
+        const string Remedy = "Run Install-PgBackRestConfiguration. If the topology has no key for this option, "
+            + "correct it on the node. After a failover, the other node's file is used.";
         var differing = found
             .SelectMany(one => one.Text.Options.Select(option => (option.Section, option.Name))).Distinct()
             .Where(option => option.Name.Split('-') is not [['p', 'g', ..], "host"])
             .Where(option => found.Select(one => one.Text.Find(option.Section, option.Name)).Distinct().Count() > 1)
             .ToList();
         return differing.Count == 0
-            ? [Comparison.Pass(NodesId, null, Expected, Expected)]
+            ? [Verdict.Pass(null, Expected, Expected) with { Id = NodesId }]
             : differing.Select(option =>
             {
                 var values = found.Select(one => one.Text.Find(option.Section, option.Name) ?? "absent");
                 var actual = string.Join("; ", names.Zip(values, (name, value) => $"{name}: {value}"));
                 var finding = $"[{option.Section}] {option.Name} differs between the nodes";
-                return Comparison.Fail(NodesId, null, Expected, actual, finding) with
-                {
-                    Remediation = "Run Install-PgBackRestConfiguration. If the topology has no key for this option, "
-                        + "correct it on the node. After a failover, the other node's file is used.",
-                };
+                return Verdict.Fail(null, Expected, actual, finding, Remedy) with { Id = NodesId };
             });
     }
 }

@@ -22,7 +22,7 @@ public static class CompareTopology
             await foreach (var outcome in outcomes.ConfigureAwait(false))
             {
                 var node = outcome.Node.Name;
-                foreach (var check in outcome.Value ?? [Comparison.Unknown("node.reachable", node, outcome.Failure!)])
+                foreach (var check in outcome.Value ?? [Verdict.Unknown("node.reachable", node, outcome.Failure!)])
                 {
                     yield return check;
                 }

@@ -24,12 +24,12 @@ internal static class InstanceComparison
         var runs = (await login.ConfigureAwait(false)).Status == CheckStatus.Pass;
         var check = instance switch
         {
-            null => Comparison.Unknown(Id, node.Name, failure!),
+            null => Verdict.Unknown(Id, node.Name, failure!),
             { Objection: { } objection } =>
                 Verdict.Fail(node.Name, Expected, "another one", objection.Finding, objection.Remedy),
             _ when topology.Postgres!.MonitorUser is not null =>
                 Verdict.Skipped(node.Name, "postgres.monitorUser cannot read the server's process"),
-            _ when runs => Comparison.Pass(Id, node.Name, Expected, Expected),
+            _ when runs => Verdict.Pass(node.Name, Expected, Expected),
             _ => Verdict.Unknown(node.Name, "the login to PostgreSQL has failed", "See postgres.login."),
         };
         return check with { Id = Id };

@@ -85,7 +85,7 @@ internal static class LoginTrials
     {
         const string Id = "zabbix.login";
         var urls = deployment.Topology.Sites.Select(site => site.Frontend).OfType<Uri>().ToList();
-        return Comparison.OrUnknownAsync(Id, null, async () =>
+        return Verdict.OrUnknownAsync(Id, null, async () =>
         {
             var frontends = deployment.Topology.Zabbix?.ApiToken is null || urls.Count == 0
                 ? []
@@ -95,8 +95,10 @@ internal static class LoginTrials
             return
             [
                 .. frontends.Select(frontend => frontend.Works
-                    ? Comparison.Pass(Id, null, Accepted, $"{Accepted} by {frontend.Uri}")
-                    : Comparison.Fail(Id, null, Accepted, "failed", $"{frontend.Uri}: {frontend.Reason}")),
+                    ? Verdict.Pass(null, Accepted, $"{Accepted} by {frontend.Uri}")
+                    : Verdict.Fail(
+                        null, Accepted, "failed", $"{frontend.Uri}: {frontend.Reason}", Verdict.CorrectEither))
+                    .Select(check => check with { Id = Id }),
             ];
         });
     }
@@ -106,13 +108,13 @@ internal static class LoginTrials
         try
         {
             await logIn().ConfigureAwait(false);
-            return Comparison.Pass(id, node.Name, Accepted, Accepted);
+            return Verdict.Pass(node.Name, Accepted, Accepted) with { Id = id };
         }
         catch (DrException failure)
         {
             return failure.Kind is DrErrorKind.Authentication or DrErrorKind.Permission
                 ? Verdict.Fail(node.Name, Accepted, "refused", failure.Finding, failure.Remedy) with { Id = id }
-                : Comparison.Unknown(id, node.Name, failure);
+                : Verdict.Unknown(id, node.Name, failure);
         }
     }
 }

@@ -66,7 +66,7 @@ internal static class MemberComparison
         if (state.Etcd.Members is not { } members)
         {
             var failure = state.Etcd.Authoritative.Select(one => one.Members.Unknown).OfType<DrException>().First();
-            return [Comparison.Unknown(EtcdId, null, failure)];
+            return [Verdict.Unknown(EtcdId, null, failure)];
         }
 
         var found = nodes.Select(node => (node, HostsOf(node)));
@@ -94,26 +94,26 @@ internal static class MemberComparison
             var absence = differences.Find(one => one.Node == node.Name)?.Finding
                 ?? (addresses is [] ? $"{system} has no started member on {node.Name}" : null);
             checks.Add(absence is null
-                ? await AddressAsync(id, system, node, addresses, cancellation).ConfigureAwait(false)
-                : Comparison.Fail(id, node.Name, node.Name, "absent", absence));
+                ? await AddressAsync(system, node, addresses, cancellation).ConfigureAwait(false)
+                : Verdict.Fail(node.Name, node.Name, "absent", absence, Verdict.CorrectEither));
         }
 
         var unlisted = differences.Where(one => one.Node is null).Select(TopologyCurrent.Of);
-        return [.. checks, .. unlisted.Select(check => check with { Id = id, Expected = null })];
+        checks.AddRange(unlisted.Select(check => check with { Expected = null }));
+        return checks.ConvertAll(check => check with { Id = id });
     }
 
     private static async Task<DrCheck> AddressAsync(
-        string id, string system, DrTopologyNode node, IReadOnlyList<string> addresses, CancellationToken cancellation)
+        string system, DrTopologyNode node, IReadOnlyList<string> addresses, CancellationToken cancellation)
     {
         var actual = string.Join(", ", addresses);
         if (node.IsLocal || addresses.Contains(node.Address)
             || await IsOneOfAsync(node.Address, addresses, cancellation).ConfigureAwait(false))
         {
-            return Comparison.Pass(id, node.Name, node.Address, actual);
+            return Verdict.Pass(node.Name, node.Address, actual);
         }
 
-        return Comparison.Warn(
-            id,
+        return Verdict.Warn(
             node.Name,
             node.Address,
             actual,

@@ -57,11 +57,11 @@ internal sealed class NodeComparison(DrTopology topology)
 
         var checks = new List<DrCheck>
         {
-            Comparison.Pass("node.reachable", node.Name, "reachable", $"reachable ({layout.Name})"),
+            Verdict.Pass(node.Name, "reachable", $"reachable ({layout.Name})") with { Id = "node.reachable" },
         };
         foreach (var (id, compare) in comparisons)
         {
-            checks.AddRange(await Comparison.OrUnknownAsync(id, node.Name, compare).ConfigureAwait(false));
+            checks.AddRange(await Verdict.OrUnknownAsync(id, node.Name, compare).ConfigureAwait(false));
         }
 
         var settings = await ReadNodeSettings.RunAsync(topology, node, null, null, cancellation).ConfigureAwait(false);
@@ -72,14 +72,14 @@ internal sealed class NodeComparison(DrTopology topology)
         INode node, string expected, CancellationToken cancellation)
     {
         var actual = await NodeIdentity.ReadAsync(node, cancellation).ConfigureAwait(false);
-        return [Comparison.Same(MachineId, node.Name, expected, actual)];
+        return [Verdict.Same(MachineId, node.Name, expected, actual)];
     }
 
     private static async Task<IReadOnlyList<DrCheck>> PoolerAsync(
         INode node, string unit, CancellationToken cancellation)
     {
         var shown = await UnitProperties.ReadAsync(node, unit, "ActiveState", cancellation).ConfigureAwait(false);
-        return [Comparison.Same(PoolerId, node.Name, $"{unit} active", $"{unit} {shown["ActiveState"]}")];
+        return [Verdict.Same(PoolerId, node.Name, $"{unit} active", $"{unit} {shown["ActiveState"]}")];
     }
 
     // One command for all units. The services of the node's roles must run, and those of other roles must not.
@@ -92,7 +92,8 @@ internal sealed class NodeComparison(DrTopology topology)
         return
         [
             .. roles.Zip(units, shown.Select(unit => unit["ActiveState"]))
-                .Select(found => CompareRole(node, found.First, found.Second, found.Third)).OfType<DrCheck>(),
+                .Select(found => CompareRole(node, found.First, found.Second, found.Third)).OfType<DrCheck>()
+                .Select(check => check with { Id = RolesId }),
         ];
     }
 
@@ -102,15 +103,14 @@ internal sealed class NodeComparison(DrTopology topology)
         var (name, actual) = (YamlSection.Dashed(role.ToString()), $"{unit} {state}");
         return (node.Definition.Roles.Contains(role), state == Active) switch
         {
-            (true, true) => Comparison.Pass(RolesId, node.Name, actual, actual),
-            (true, false) => Comparison.Fail(
-                RolesId,
+            (true, true) => Verdict.Pass(node.Name, actual, actual),
+            (true, false) => Verdict.Fail(
                 node.Name,
                 $"{unit} {Active}",
                 actual,
-                $"the node has the role {name} in the topology file, but {unit} is {state}"),
-            (false, true) => Comparison.Warn(
-                RolesId,
+                $"the node has the role {name} in the topology file, but {unit} is {state}",
+                Verdict.CorrectEither),
+            (false, true) => Verdict.Warn(
                 node.Name,
                 $"no {name}",
                 actual,
@@ -122,7 +122,7 @@ internal sealed class NodeComparison(DrTopology topology)
 
     private static DrCheck Compare(string node, Setting setting)
     {
-        var check = Comparison.Same(setting.CheckId!, node, setting.Stated, setting.Value);
+        var check = Verdict.Same(setting.CheckId!, node, setting.Stated, setting.Value);
         return setting switch
         {
             { CheckId: PgBackRestFileId, Value: null } => check with
@@ -153,7 +153,7 @@ internal sealed class NodeComparison(DrTopology topology)
             .. from repository in node.Repositories
                from check in RetentionComparison.Of(node.Name, repository.Stated, repository.File)
                select Of(repository.Stated.Number, check),
-            .. node.Unread.Select(part => Comparison.Unknown(part.Id, node.Name, part.Failure)),
+            .. node.Unread.Select(part => Verdict.Unknown(part.Id, node.Name, part.Failure)),
         ];
 
         DrCheck Of(int? repository, DrCheck check) => repository is null || topology.PgBackRest!.OtherRepositories is []

@@ -31,14 +31,14 @@ internal static class RetentionComparison
             .Select(inFile => AppliedRetention.Of(repository, inFile));
         if (applied.FirstOrDefault(one => one.ShortensWindow) is { } shorter)
         {
-            yield return Comparison.Warn(
-                ArchiveId,
+            yield return Verdict.Warn(
                 node,
                 shorter.FullText ?? "every full backup",
                 shorter.ArchiveText!,
                 $"the WAL of only {shorter.ArchiveText} is kept, so older backups cannot be used for "
                     + "point-in-time recovery",
-                $"If that is not intended, remove repo{repository.Number}-retention-archive and its -type.");
+                $"If that is not intended, remove repo{repository.Number}-retention-archive and its -type.") with
+            { Id = ArchiveId };
         }
 
         // The module expires with a command of its own, which does not read the section of backup.
@@ -46,7 +46,7 @@ internal static class RetentionComparison
         {
             var (expire, backup) = (text(file.Retention), text(file.RetentionOfBackup));
             var both = $"{expire ?? "absent"} for expire, {backup ?? "absent"} for backup";
-            var check = Comparison.Same(id, node, text(stated), expire == backup ? expire : both);
+            var check = Verdict.Same(id, node, text(stated), expire == backup ? expire : both);
             return check.Status == CheckStatus.Pass || !repository.KeepsBackups ? check : check with
             {
                 Finding = "the topology keeps backups, so pgBackRest must not remove any by itself: "

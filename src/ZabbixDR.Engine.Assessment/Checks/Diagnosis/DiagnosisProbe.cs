@@ -1,7 +1,7 @@
 namespace ZabbixDR.Engine.Checks.Diagnosis;
 
-/// <summary>The diagnosis of one subject on one node. It keeps the evidence for its findings.</summary>
-internal sealed class Look(ICheck check, INode node)
+/// <summary>Asks one node about one subject, and keeps the answers as evidence.</summary>
+internal sealed class DiagnosisProbe(ICheck check, INode node)
 {
     private const int ShownLines = 3;
 
@@ -41,38 +41,11 @@ internal sealed class Look(ICheck check, INode node)
     public void Saw(string question, string? answer) =>
         _evidence.Add($"{question}: {(answer is { Length: > 0 } ? answer.Trim() : "nothing")}");
 
-    /// <summary>A fault.</summary>
-    /// <param name="id">The second part of the id.</param>
-    /// <param name="finding">What is wrong.</param>
-    /// <param name="remedy">What to do.</param>
-    public DrCheck Fault(string id, string finding, string remedy) => Result(CheckStatus.Fail, id, finding, remedy);
-
-    /// <summary>Something that can become a fault.</summary>
-    /// <param name="id">The second part of the id.</param>
-    /// <param name="finding">What should be better.</param>
-    /// <param name="remedy">What to do.</param>
-    public DrCheck Doubt(string id, string finding, string remedy) => Result(CheckStatus.Warn, id, finding, remedy);
-
-    /// <summary>A fault with the finding and the remedy of an error.</summary>
-    public DrCheck Fault(string id, DrException failure) => Fault(id, $"{failure.Finding}.", failure.Remedy);
-
-    /// <summary>No fault.</summary>
-    public DrCheck Fine(string finding) => Result(CheckStatus.Pass, "ok", finding, null);
-
-    /// <summary>The diagnosis could not continue.</summary>
-    public DrCheck Unknown(DrException failure) =>
-        Verdict.Unknown(node.Name, $"{failure.Finding}.", failure.Remedy).Because(failure) with
-        {
-            Evidence = _evidence,
-        };
-
-    private DrCheck Result(CheckStatus status, string id, string finding, string? remedy) => new()
+    /// <summary>Gives a result the node, the first part of its id, and the evidence so far.</summary>
+    public DrCheck Complete(DrCheck result) => result with
     {
-        Id = $"{check.Id}.{id}",
+        Id = result.Id is "" ? check.Id : $"{check.Id}.{result.Id}",
         Node = node.Name,
-        Status = status,
-        Finding = finding,
         Evidence = [.. _evidence],
-        Remediation = remedy,
     };
 }
