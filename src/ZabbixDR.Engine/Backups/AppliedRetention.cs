@@ -33,7 +33,7 @@ internal static class AppliedRetention
     {
         var repository = deployment.Topology.PgBackRest!.Repositories.FirstOrDefault(one => one.Number == number);
         var node = repository?.Host is { } host ? deployment.Nodes.Get(host) : reader;
-        var (own, _) = await DrException.TryAsync(() => PgBackRestOnNode.ReadAsync(deployment, node, cancellation))
+        var (own, _) = await DrException.TryAsync(deployment.SettingsOf(node, cancellation).PgBackRestAsync)
             .ConfigureAwait(false);
         return own is null ? [] : [OfCommand("expire"), OfCommand("backup")];
 

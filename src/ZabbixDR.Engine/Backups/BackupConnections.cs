@@ -47,7 +47,7 @@ internal static class BackupConnections
 
         async Task<ServerConnection[]> TryAllAsync()
         {
-            var text = (await PgBackRestOnNode.ReadAsync(deployment, node, cancellation).ConfigureAwait(false)).Text;
+            var text = (await deployment.SettingsOf(node, cancellation).PgBackRestAsync().ConfigureAwait(false)).Text;
             var reader = deployment.PgBackRest.ConfigurationOn(node);
             var remote = ServerEntry.In(text, deployment.PgBackRest.Stanza).Where(entry => entry.Host is not null);
             return await Task.WhenAll(remote.Select(entry => reader.TryServerAsync(text, entry, cancellation)))

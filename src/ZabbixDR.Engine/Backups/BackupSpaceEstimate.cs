@@ -41,7 +41,7 @@ internal sealed record BackupSpaceEstimate(IReadOnlyList<PgBackRestBackup> Sets,
     {
         // pgBackRest reports configuration and repository errors itself.
         var (configured, _) = await DrException.TryAsync(
-            () => PgBackRestOnNode.ReadAsync(deployment, node, cancellation)).ConfigureAwait(false);
+            deployment.SettingsOf(node, cancellation).PgBackRestAsync).ConfigureAwait(false);
         if (configured?.File.LocalRepositories is not { Count: > 0 } local)
         {
             return null;

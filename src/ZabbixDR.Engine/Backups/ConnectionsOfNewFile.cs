@@ -50,7 +50,7 @@ internal sealed class ConnectionsOfNewFile(DeploymentSession deployment, INode n
     // The process that a repository host starts on a server reads that server's file.
     private async Task RequireFromAsync(INode host, CancellationToken cancellation)
     {
-        var own = await DrException.UnlessAbsentAsync(() => PgBackRestOnNode.ReadAsync(deployment, host, cancellation))
+        var own = await DrException.UnlessAbsentAsync(deployment.SettingsOf(host, cancellation).PgBackRestAsync)
             .ConfigureAwait(false);
         var text = own?.Text ?? ConfigurationText.Parse("");
         var servers = await BackupConnections.FindServersAsync(deployment, host, text, cancellation)

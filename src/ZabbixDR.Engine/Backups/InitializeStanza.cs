@@ -90,7 +90,7 @@ public sealed class InitializeStanza
         }
 
         var place = await deployment.Postgres.GetPlaceAsync(leader, cancellation).ConfigureAwait(false);
-        var configured = await PgBackRestOnNode.ReadAsync(deployment, leader, cancellation).ConfigureAwait(false);
+        var configured = await deployment.SettingsOf(leader, cancellation).PgBackRestAsync().ConfigureAwait(false);
 
         // pgBackRest itself reports a missing section or option.
         if (ServerMismatch.OfPath(configured.File, client.Stanza, place.DataDirectory) is { Configured: not null } path)
@@ -156,7 +156,7 @@ public sealed class InitializeStanza
     private static async Task<bool> IsEncryptedAsync(
         DeploymentSession deployment, INode host, RepositorySettings repository, CancellationToken cancellation)
     {
-        var own = await PgBackRestOnNode.ReadAsync(deployment, host, cancellation).ConfigureAwait(false);
+        var own = await deployment.SettingsOf(host, cancellation).PgBackRestAsync().ConfigureAwait(false);
         return own.Encrypts(deployment.PgBackRest.Stanza, repository.Number);
     }
 

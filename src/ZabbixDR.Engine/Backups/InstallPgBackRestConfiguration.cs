@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Backups.Keeping;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Runs.Locks;
@@ -102,11 +101,8 @@ public sealed class InstallPgBackRestConfiguration
         DeploymentSession deployment, INode node, bool merge, CancellationToken cancellation)
     {
         var user = deployment.PgBackRest.UserOn(node.Definition);
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var files = new NodePaths(deployment.Topology, platform).PgBackRestConfigFiles;
-
-        // Read as pgBackRest's user: through a planted link, root would copy a file that this user may not read.
-        var sources = await PgBackRestSources.ReadAsync(node, files, user, cancellation).ConfigureAwait(false);
+        var sources = await deployment.SettingsOf(node, cancellation).PgBackRestWithSecretsAsync()
+            .ConfigureAwait(false);
         var wanted = await PgBackRestEntries.OfAsync(deployment, node, cancellation).ConfigureAwait(false);
         var settings = deployment.Topology.PgBackRest!;
         var before = ConfigurationText.Parse(sources.Whole ?? "");

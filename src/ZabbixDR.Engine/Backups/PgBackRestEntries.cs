@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.PgBackRest.Config;
 
 namespace ZabbixDR.Engine.Backups;
@@ -64,7 +63,7 @@ internal static class PgBackRestEntries
             ],
             servers);
         var own = place.Hosted.Count == 0 && !others.Any() ? null : await DrException
-            .UnlessAbsentAsync(() => PgBackRestOnNode.ReadAsync(deployment, node, cancellation)).ConfigureAwait(false);
+            .UnlessAbsentAsync(deployment.SettingsOf(node, cancellation).PgBackRestAsync).ConfigureAwait(false);
         return own is null ? place : await AsKnownAsync(deployment, node, place, own.Text, cancellation)
             .ConfigureAwait(false);
     }
@@ -124,7 +123,7 @@ internal static class PgBackRestEntries
             return directory;
         }
 
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        return new NodePaths(topology, platform).PostgresDataDirectory!;
+        var paths = await new SettingsReader(topology, node, cancellation).PathsAsync().ConfigureAwait(false);
+        return paths.PostgresDataDirectory!;
     }
 }

@@ -20,7 +20,7 @@ internal static class PgBackRestEnvironment
     {
         var logins = await ReadLoginsAsync(node, cancellation).ConfigureAwait(false);
         var patroni = topology.Patroni is not null && node.Definition.Roles.Contains(NodeRole.Postgres)
-            ? await PatroniOnNode.ReadAsync(topology, node, cancellation).ConfigureAwait(false)
+            ? await new SettingsReader(topology, node, cancellation).PatroniAsync().ConfigureAwait(false)
             : null;
         return
         [

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.PgBackRest.Config;
 
 namespace ZabbixDR.Engine.Backups;
@@ -27,16 +26,14 @@ public static class ReadArchiver
     {
         var text = await DrException.UnlessAbsentAsync(async () =>
         {
-            var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
             if (topology.PgBackRest is null)
             {
                 return "";
             }
 
-            var files = new NodePaths(topology, platform).PgBackRestConfigFiles;
+            var settings = new SettingsReader(topology, node, cancellation);
             var user = topology.Postgres!.MonitorUser is null ? topology.Postgres.User : null;
-            var sources = await PgBackRestSources.ReadAsync(node, files, user, cancellation).ConfigureAwait(false);
-            return sources.Whole ?? "";
+            return (await settings.PgBackRestWithSecretsAsync(user).ConfigureAwait(false)).Whole ?? "";
         }).ConfigureAwait(false);
         return text is null ? null : PgBackRestFile.Parse(text, topology.PgBackRest?.Stanza).ArchivePushQueueMax;
     }

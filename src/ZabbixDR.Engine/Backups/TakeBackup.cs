@@ -233,7 +233,7 @@ public sealed class TakeBackup
         CancellationToken cancellation)
     {
         var (configured, unread) = await DrException.TryAsync(
-            () => PgBackRestOnNode.ReadAsync(_deployment, Node, cancellation)).ConfigureAwait(false);
+            _deployment.SettingsOf(Node, cancellation).PgBackRestAsync).ConfigureAwait(false);
         if (unread is { Kind: not DrErrorKind.NotFound })
         {
             messages?.Report(new(true, $"Nothing was expired, since expire-auto could not be read. {unread.Message}"));

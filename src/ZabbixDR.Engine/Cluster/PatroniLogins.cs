@@ -71,12 +71,10 @@ internal static class PatroniLogins
 
     /// <summary>Reads Patroni's configuration, which must exist.</summary>
     /// <exception cref="DrException"><c>PatroniFileNotFound</c>, and those of <see cref="PatroniOnNode"/>.</exception>
-    public static Task<PatroniOnNode> ReadAsync(DrTopology topology, INode node, CancellationToken cancellation) =>
-        SharedReads.ReadAsync(
-            (node, nameof(PatroniOnNode)),
-            async stop => await PatroniOnNode.ReadAsync(topology, node, stop).ConfigureAwait(false)
-                ?? throw PatroniFileNotFound(node),
-            cancellation);
+    public static async Task<PatroniOnNode> ReadAsync(
+        DrTopology topology, INode node, CancellationToken cancellation) =>
+        await new SettingsReader(topology, node, cancellation).PatroniAsync().ConfigureAwait(false)
+            ?? throw PatroniFileNotFound(node);
 
     /// <error>Patroni's configuration file does not exist on a node.</error>
     private static DrException PatroniFileNotFound(INode node) => DrException.Of(

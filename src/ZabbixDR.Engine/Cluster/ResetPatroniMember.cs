@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Runs.Waits.Logs;
 
@@ -122,8 +121,8 @@ public sealed class ResetPatroniMember
 
     private async Task<IReadOnlyList<string>> LogAsync(TimeSpan since, CancellationToken cancellation)
     {
-        var platform = await NodePlatform.ReadAsync(_target.Node, cancellation).ConfigureAwait(false);
-        var unit = new NodePaths(_deployment.Topology, platform).PatroniUnit;
+        var paths = await _deployment.SettingsOf(_target.Node, cancellation).PathsAsync().ConfigureAwait(false);
+        var unit = paths.PatroniUnit;
         var seconds = Math.Ceiling(since.TotalSeconds + 1).ToString(CultureInfo.InvariantCulture);
         var command = new ObservingCommand(
             "journalctl", "--no-pager", "--quiet", "--output=cat", $"--unit={unit}", $"--since=-{seconds}s")

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Cluster;
@@ -14,7 +13,7 @@ internal static class RestartServer
         DeploymentSession deployment, IChangingNode node, TimeSpan limit, CancellationToken cancellation)
     {
         var (topology, postgres) = (deployment.Topology, deployment.Topology.Postgres!);
-        var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false));
+        var paths = await new SettingsReader(topology, node, cancellation).PathsAsync().ConfigureAwait(false);
         var unit = paths.DatabaseUnit;
 
         // The checkpoint of the stop then has little to write, and Zabbix waits less.

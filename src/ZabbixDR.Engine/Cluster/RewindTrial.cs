@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Patroni.Documents;
 
 namespace ZabbixDR.Engine.Cluster;
@@ -22,7 +21,7 @@ internal static class RewindTrial
     public static async Task<string?> FindObstacleAsync(
         DeploymentSession deployment, INode node, PatroniMember source, CancellationToken cancellation)
     {
-        var own = await PatroniOnNode.ReadAsync(deployment.Topology, node, cancellation).ConfigureAwait(false)
+        var own = await deployment.SettingsOf(node, cancellation).PatroniAsync().ConfigureAwait(false)
             ?? throw RewindUntried(node, "Patroni's configuration file was not found");
         var shared = await deployment.Patroni.GetConfigurationAsync(node, cancellation).ConfigureAwait(false);
         var isUsed = own.Text("postgresql", "use_pg_rewind") ?? shared["postgresql"]?["use_pg_rewind"]?.ToString();

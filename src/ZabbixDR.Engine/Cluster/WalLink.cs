@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
-
 namespace ZabbixDR.Engine.Cluster;
 
 /// <summary>
@@ -21,8 +19,8 @@ public static class WalLink
     {
         var wal = await DrException.UnlessAbsentAsync(async () =>
         {
-            var layout = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-            var data = new NodePaths(topology, layout).PostgresDataDirectory;
+            var paths = await new SettingsReader(topology, node, cancellation).PathsAsync().ConfigureAwait(false);
+            var data = paths.PostgresDataDirectory;
             return await NodeFiles.StatAsync(node, $"{data}/pg_wal", cancellation).ConfigureAwait(false);
         }).ConfigureAwait(false);
         return wal?.Kind == NodeFileKind.Link ? Warning(node.Name) : null;
@@ -40,8 +38,8 @@ public static class WalLink
     internal static async Task<(string Link, string Target)?> FindUnremovableAsync(
         DrTopology topology, INode node, CancellationToken cancellation)
     {
-        var layout = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var link = $"{new NodePaths(topology, layout).PostgresDataDirectory}/pg_wal";
+        var paths = await new SettingsReader(topology, node, cancellation).PathsAsync().ConfigureAwait(false);
+        var link = $"{paths.PostgresDataDirectory}/pg_wal";
         var command = new ObservingCommand("sh", "-c", PrintUnremovable, "zabbixdr", link)
         {
             User = topology.Postgres!.User,

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Repository;
@@ -27,10 +26,8 @@ internal sealed class CopiesInRepository(DeploymentSession deployment, Repositor
     public static async Task<ConfigurationText> ReadConfigurationAsync(
         DeploymentSession deployment, INode node, CancellationToken cancellation)
     {
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var files = new NodePaths(deployment.Topology, platform).PgBackRestConfigFiles;
-        var user = deployment.PgBackRest.UserOn(node.Definition);
-        var sources = await PgBackRestSources.ReadAsync(node, files, user, cancellation).ConfigureAwait(false);
+        var sources = await deployment.SettingsOf(node, cancellation).PgBackRestWithSecretsAsync()
+            .ConfigureAwait(false);
         return ConfigurationText.Parse(sources.Whole ?? "");
     }
 
@@ -128,8 +125,8 @@ internal sealed class CopiesInRepository(DeploymentSession deployment, Repositor
         return (await server.RunAsync(read, cancellation).ConfigureAwait(false)).Output;
     }
 
-    private async Task<NodePaths> PathsOfAsync(INode node, CancellationToken cancellation) =>
-        new(deployment.Topology, await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false));
+    private Task<NodePaths> PathsOfAsync(INode node, CancellationToken cancellation) =>
+        deployment.SettingsOf(node, cancellation).PathsAsync();
 
     /// <error>The repository has no such copy of an archive, a snapshot or the topology.</error>
     private DrException RepositoryCopyMissing(string path) => DrException.Of(

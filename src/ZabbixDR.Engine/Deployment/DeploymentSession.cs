@@ -32,8 +32,8 @@ public sealed class DeploymentSession : IAsyncDisposable
             () => new PatroniClient(
                 OfCluster(topology.Patroni, "patroni"), Nodes.With(NodeRole.Postgres), access.Secrets),
             Once);
-        _pgBackRest = new(MakePgBackRest, Once);
-        _postgres = new(() => new PostgresClient(Require(topology.Postgres, "postgres")), Once);
+        _pgBackRest = new(() => PgBackRestOf(topology), Once);
+        _postgres = new(() => new PostgresClient(Require(topology, topology.Postgres, "postgres")), Once);
     }
 
     private DeploymentSession(DrTopology topology, DeploymentReach reach)
@@ -52,7 +52,7 @@ public sealed class DeploymentSession : IAsyncDisposable
             () => new PatroniClient(
                 OfCluster(topology.Patroni, "patroni"), Nodes.With(NodeRole.Postgres), reach.Patroni),
             Once);
-        _pgBackRest = new(MakePgBackRest, Once);
+        _pgBackRest = new(() => PgBackRestOf(topology), Once);
         _postgres = new(() => reach.Postgres, Once);
     }
 
@@ -157,17 +157,21 @@ public sealed class DeploymentSession : IAsyncDisposable
         return Nodes.DisposeAsync();
     }
 
-    private PgBackRestClient MakePgBackRest() =>
-        new(Require(Topology.PgBackRest, "pgbackrest"), Topology.Postgres?.User ?? "postgres");
+    /// <summary>The reader of a node's settings: those on its host, or those in an archive.</summary>
+    internal SettingsReader SettingsOf(INode node, CancellationToken cancellation, IArchivedFiles? archive = null) =>
+        new(Topology, node, cancellation, archive);
 
-    private T Require<T>(T? settings, string section)
-        where T : class => settings ?? throw SectionMissing(section);
+    internal static PgBackRestClient PgBackRestOf(DrTopology topology) =>
+        new(Require(topology, topology.PgBackRest, "pgbackrest"), topology.Postgres?.User ?? "postgres");
+
+    private static T Require<T>(DrTopology topology, T? settings, string section)
+        where T : class => settings ?? throw SectionMissing(topology, section);
 
     private T OfCluster<T>(T? settings, string section)
         where T : class
     {
         RequireCluster();
-        return Require(settings, section);
+        return Require(Topology, settings, section);
     }
 
     /// <error>The command needs a cluster, and the topology describes a single PostgreSQL server.</error>
@@ -175,11 +179,11 @@ public sealed class DeploymentSession : IAsyncDisposable
         DrErrorKind.Precondition, $"{subject} needs a cluster, but {Topology.Name} is a single PostgreSQL server.");
 
     /// <error>The topology lacks a section that the command needs.</error>
-    private DrException SectionMissing(string section) => DrException.Of(
+    private static DrException SectionMissing(DrTopology topology, string section) => DrException.Of(
         DrErrorKind.Precondition,
         null,
         $"Reading section {section} of the topology",
-        $"{Topology.Path} has no section {section}",
+        $"{topology.Path} has no section {section}",
         "Add the section to the file and connect again.");
 
     private ConfigurationArchives OpenArchives() => new(Topology, Nodes, _access.Secrets)

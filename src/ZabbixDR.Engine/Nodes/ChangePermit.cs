@@ -32,8 +32,11 @@ public sealed class ChangePermit
     /// </param>
     /// <param name="command">The cmdlet.</param>
     public static ChangePermit AfterConsent(
-        string reason, Func<UserQuestion, Task<UserAnswer>>? ask = null, string? command = null) =>
-        new(reason, ask, command);
+        string reason, Func<UserQuestion, Task<UserAnswer>>? ask = null, string? command = null)
+    {
+        SettingsCache.End();
+        return new(reason, ask, command);
+    }
 
     /// <summary>Sets <see cref="HasChanged"/>.</summary>
     public void NoteChange() => HasChanged = true;

@@ -28,7 +28,8 @@ internal sealed record MemberSettings
     /// <exception cref="DrException">Those of <see cref="PatroniOnNode"/>.</exception>
     public static async Task<MemberSettings> ReadAsync(DrTopology topology, INode node, CancellationToken cancellation)
     {
-        if (await PatroniOnNode.ReadAsync(topology, node, cancellation).ConfigureAwait(false) is not { } patroni)
+        if (await new SettingsReader(topology, node, cancellation).PatroniAsync()
+            .ConfigureAwait(false) is not { } patroni)
         {
             return new MemberSettings();
         }

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation.SingleServer;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Rest;
@@ -50,8 +49,8 @@ internal static class ReadServerRoles
         var postgres = await ServerState.ReadAsync(deployment.Postgres, node, cancellation).ConfigureAwait(false);
         if (parts.HasFlag(StateParts.ServerProcesses) && postgres is { Unknown: null, IsStopped: true })
         {
-            var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-            var data = new NodePaths(deployment.Topology, platform).PostgresDataDirectory!;
+            var paths = await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
+            var data = paths.PostgresDataDirectory!;
             postgres = await ServerState.ReadAsync(deployment.Postgres, node, data, cancellation).ConfigureAwait(false);
         }
 

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Etcd.Config;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Zabbix;
 
@@ -106,7 +105,7 @@ internal sealed record ServiceReading(NodeRole Role, string Unit, string ActiveS
     /// <exception cref="DrException">Those of <see cref="NodeFiles"/>.</exception>
     public async Task<ServiceReading> WithDiskAsync(DrTopology topology, INode node, CancellationToken cancellation)
     {
-        var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false));
+        var paths = await new SettingsReader(topology, node, cancellation).PathsAsync().ConfigureAwait(false);
         if (Role == NodeRole.Postgres)
         {
             var settings = paths.PostgresConfigDirectory is { } own

@@ -25,7 +25,7 @@ internal static class StandbyDivergence
     public static async Task<ControlFile?> ReadControlAsync(
         DeploymentSession deployment, INode node, CancellationToken cancellation)
     {
-        var paths = await ServiceFiles.PathsAsync(deployment.Topology, node, cancellation).ConfigureAwait(false);
+        var paths = await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
         var (bin, user) = (paths.PostgresBinDirectory!, deployment.Topology.Postgres!.User);
         return await ControlFile.ReadAsync(node, bin, paths.PostgresDataDirectory!, user, cancellation)
             .ConfigureAwait(false);
@@ -35,7 +35,7 @@ internal static class StandbyDivergence
     public static async Task<TimelinePath?> ReadHistoryAsync(
         DeploymentSession deployment, INode node, int timeline, CancellationToken cancellation)
     {
-        var paths = await ServiceFiles.PathsAsync(deployment.Topology, node, cancellation).ConfigureAwait(false);
+        var paths = await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
         var file = $"{paths.PostgresDataDirectory}/pg_wal/{timeline:X8}.history";
         var history = await NodeFiles.ReadTextAsync(node, file, cancellation, deployment.Topology.Postgres!.User)
             .ConfigureAwait(false);

@@ -10,7 +10,7 @@ internal sealed record ZabbixReading(DrTopologyNode Node, Fact<ZabbixServerSetti
 
     public static async Task<ZabbixReading> ReadAsync(DrTopology topology, INode node, Deadline deadline)
     {
-        var path = new NodePaths(topology, PlatformLayout.Debian).ZabbixServerConfigFile;
+        var path = SettingsReader.ZabbixPath(topology);
         return new ZabbixReading(
             node.Definition,
             topology.Postgres?.MonitorUser is not null
@@ -19,7 +19,7 @@ internal sealed record ZabbixReading(DrTopologyNode Node, Fact<ZabbixServerSetti
 
         async Task<ZabbixServerSettings> ReadFileAsync(CancellationToken cancellation)
         {
-            var file = await ZabbixServerFile.ReadAsync(node, path, cancellation).ConfigureAwait(false);
+            var file = await new SettingsReader(topology, node, cancellation).ZabbixFileAsync().ConfigureAwait(false);
             return new ZabbixServerSettings(file?.HaName, file?.Setting("DBUser"), file?.Databases ?? [])
             {
                 Folders = [.. FoldersOf(file)],

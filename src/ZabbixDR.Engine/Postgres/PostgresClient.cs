@@ -319,6 +319,27 @@ public class PostgresClient(PostgresSettings settings)
                 .ToDictionary(pair => pair.First, pair => pair.Second, StringComparer.Ordinal),
             cancellation);
 
+    /// <summary>Runs queries in one session, in their order. Each returns two texts a row.</summary>
+    internal Task<List<(string Name, string Value)>> GetPairsAsync(
+        INode node, string[] queries, CancellationToken cancellation)
+    {
+        const string Tried = "Reading PostgreSQL's configuration";
+        return ReadInAsync(node, MaintenanceDatabase, QueryAsync, cancellation);
+
+        async Task<List<(string Name, string Value)>> QueryAsync(PostgresSession session, CancellationToken stop)
+        {
+            var rows = new List<(string, string)>();
+            foreach (var query in queries)
+            {
+                rows.AddRange(await session
+                    .QueryAsync(Tried, query, row => (row.SafeString(0), row.SafeString(1)), stop)
+                    .ConfigureAwait(false));
+            }
+
+            return rows;
+        }
+    }
+
     /// <summary>Reads settings of the server on the node, each with the file that sets it.</summary>
     internal Task<IReadOnlyList<PgSettingOrigin>> GetSettingOriginsAsync(
         INode node, IReadOnlyList<string> names, CancellationToken cancellation) =>

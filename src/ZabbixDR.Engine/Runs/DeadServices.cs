@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Runs.Blocks;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Locks;
@@ -87,8 +86,7 @@ internal sealed class DeadServices(
             return [];
         }
 
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var paths = new NodePaths(deployment.Topology, platform);
+        var paths = await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
         var roles = node.Definition.Roles.Where(role => paths.UnitOf(role) == service.Unit);
         return [service with { Role = roles.Cast<NodeRole?>().FirstOrDefault(), IsDown = report.IsDown }];
     }

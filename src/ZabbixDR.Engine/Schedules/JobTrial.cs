@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes.Local;
 using ZabbixDR.Engine.Schedules.Windows;
 
@@ -187,7 +186,7 @@ internal sealed class JobTrial(DeploymentSession deployment, ScheduledHost host,
             content.Failures.ToList().ForEach(failure => Warn([], failure.Message));
 
             // info works without the stanza's section, and backup does not.
-            var configuration = await PgBackRestOnNode.ReadAsync(deployment, node, cancellation).ConfigureAwait(false);
+            var configuration = await deployment.SettingsOf(node, cancellation).PgBackRestAsync().ConfigureAwait(false);
             var stanza = deployment.PgBackRest.Stanza;
             if (!configuration.File.DataDirectories.ContainsKey(stanza))
             {

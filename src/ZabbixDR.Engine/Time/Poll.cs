@@ -35,6 +35,7 @@ internal sealed record Poll
     /// <returns>The last reading. It is not the wanted one if the limit has passed.</returns>
     public async Task<T> UntilAsync<T>(Func<Task<T>> read, Func<T, bool> isWanted, CancellationToken cancellation)
     {
+        SettingsCache.End();
         var waited = ElapsedTimer.StartNew();
         for (var isFirst = true; ; isFirst = false)
         {

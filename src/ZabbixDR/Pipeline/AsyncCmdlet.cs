@@ -255,7 +255,9 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
     {
         try
         {
-            PipelinePump.Run(() => body(_stop.Token), StopIfTold);
+            // The permit for an earlier pipeline object may still be in use.
+            var work = () => body(_stop.Token);
+            PipelinePump.Run(_permits is [] ? () => SettingsCache.DuringAsync(work) : work, StopIfTold);
         }
         finally
         {

@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Repository;
 
 namespace ZabbixDR.Engine.Checks.Diagnosis;

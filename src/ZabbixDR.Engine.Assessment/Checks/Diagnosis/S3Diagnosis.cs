@@ -1,5 +1,5 @@
-using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.PgBackRest.Config;
 
 namespace ZabbixDR.Engine.Checks.Diagnosis;
 
@@ -47,7 +47,7 @@ internal sealed class S3Diagnosis : ICheck
     private async Task<IReadOnlyList<DrCheck>> OnNodeAsync(
         CheckContext context, INode node, CancellationToken cancellation)
     {
-        var configuration = await PgBackRestOnNode.ReadAsync(context.Deployment, node, cancellation)
+        var configuration = await context.Deployment.SettingsOf(node, cancellation).PgBackRestAsync()
             .ConfigureAwait(false);
         var results = new List<DrCheck>();
         foreach (var repository in RepositoryHost.ReachedBy(context.Deployment.Topology, node.Definition).Where(IsS3))

@@ -77,7 +77,7 @@ internal sealed class StanzaDiagnosis : ICheck
         var (node, deployment) = (probe.Node, context.Deployment);
         try
         {
-            var configuration = await PgBackRestOnNode.ReadAsync(deployment, node, cancellation).ConfigureAwait(false);
+            var configuration = await deployment.SettingsOf(node, cancellation).PgBackRestAsync().ConfigureAwait(false);
             probe.Saw(configuration.Path, $"{configuration.Text.Options.Count} options");
             return CheckSection(deployment, configuration)
                 ?? await CheckStoppedAsync(probe, deployment, cancellation).ConfigureAwait(false)

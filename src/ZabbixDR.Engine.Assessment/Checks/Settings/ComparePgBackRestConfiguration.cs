@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.PgBackRest.Config;
 
 namespace ZabbixDR.Engine.Checks.Settings;
@@ -82,7 +81,7 @@ public static class ComparePgBackRestConfiguration
         DeploymentSession deployment, INode node, TimeSpan timeLimit, CancellationToken cancellation)
     {
         var (client, name) = (deployment.PgBackRest.Within(timeLimit), node.Name);
-        var configuration = await PgBackRestOnNode.ReadAsync(deployment, node, cancellation).ConfigureAwait(false);
+        var configuration = await deployment.SettingsOf(node, cancellation).PgBackRestAsync().ConfigureAwait(false);
         var path = configuration.Path;
         var user = client.UserOn(node.Definition);
         var reader = client.ConfigurationOn(node);
@@ -160,11 +159,8 @@ public static class ComparePgBackRestConfiguration
         string text;
         try
         {
-            var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-            var files = new NodePaths(deployment.Topology, platform).PgBackRestConfigFiles;
-            var user = deployment.PgBackRest.UserOn(node.Definition);
-            var sources = await PgBackRestSources.ReadAsync(node, files, user, cancellation).ConfigureAwait(false);
-            text = sources.Whole ?? "";
+            var settings = deployment.SettingsOf(node, cancellation);
+            text = (await settings.PgBackRestWithSecretsAsync().ConfigureAwait(false)).Whole ?? "";
         }
         catch (DrException failure) when (failure.Kind == DrErrorKind.Permission)
         {

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation.SingleServer;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Setup;
@@ -66,9 +65,9 @@ internal static class LoginTrials
             return null;
         }
 
-        var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, stop).ConfigureAwait(false));
+        var paths = await new SettingsReader(topology, node, stop).PathsAsync().ConfigureAwait(false);
         var server = postgres with { DataDirectory = paths.PostgresDataDirectory };
-        if (await PatroniOnNode.ReadAsync(topology, node, stop).ConfigureAwait(false) is not { } own)
+        if (await new SettingsReader(topology, node, stop).PatroniAsync().ConfigureAwait(false) is not { } own)
         {
             return await LocalLoginAdvice.ReadAsync(node, server, null, null, stop).ConfigureAwait(false);
         }

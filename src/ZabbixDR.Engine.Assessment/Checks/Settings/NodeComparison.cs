@@ -41,8 +41,7 @@ internal sealed class NodeComparison(DrTopology topology)
     /// <exception cref="DrException">The node cannot be asked at all.</exception>
     public async Task<IReadOnlyList<DrCheck>> RunAsync(INode node, CancellationToken cancellation)
     {
-        var layout = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var paths = new NodePaths(topology, layout);
+        var paths = await new SettingsReader(topology, node, cancellation).PathsAsync().ConfigureAwait(false);
         var comparisons = new List<(string Id, Func<Task<IReadOnlyList<DrCheck>>> Compare)>();
         if (node.Definition.MachineId is { } machine)
         {
@@ -57,7 +56,7 @@ internal sealed class NodeComparison(DrTopology topology)
 
         var checks = new List<DrCheck>
         {
-            Verdict.Pass(node.Name, "reachable", $"reachable ({layout.Name})") with { Id = "node.reachable" },
+            Verdict.Pass(node.Name, "reachable", $"reachable ({paths.Layout.Name})") with { Id = "node.reachable" },
         };
         foreach (var (id, compare) in comparisons)
         {

@@ -17,7 +17,7 @@ internal abstract class CertificateCheck : Check<NodeFact<CertificateReading[]>[
         var issuers = facts.SelectMany(one => one.Fact.Value ?? []).Where(reading => !reading.IsAuthority)
             .SelectMany(reading => reading.Certificates).Select(one => one.Issuer).ToHashSet();
         var forbidden = facts.ToLookup(
-            one => one.Fact.Unknown is { } failure && ServiceFiles.IsForbidden(state.Topology, failure));
+            one => one.Fact.Unknown is { } failure && SettingsReader.IsForbidden(state.Topology, failure));
         return forbidden[false]
             .SelectMany(one => one.Evaluate(readings => EvaluateService(one.Node, readings)))
             .Concat(forbidden[true].Select(one => one.Node).Distinct()

@@ -51,7 +51,7 @@ internal sealed record InstalledService(IReadOnlyList<ProgramReading> Programs)
 
         async Task<InstalledService> OfRole(INode node, NodeRole role, string name)
         {
-            var paths = await ServiceFiles.PathsAsync(topology, node, stop).ConfigureAwait(false);
+            var paths = await new SettingsReader(topology, node, stop).PathsAsync().ConfigureAwait(false);
             return await OfUnitAsync(node, paths.UnitOf(role)!, name, stop).ConfigureAwait(false);
         }
 
@@ -72,7 +72,7 @@ internal sealed record InstalledService(IReadOnlyList<ProgramReading> Programs)
         {
             var limits = await deployment.Postgres
                 .ReadInAsync(nodes.Get(server.Name), null, DatabaseLimits.ReadAsync, stop).ConfigureAwait(false);
-            var startup = await ServiceFiles.ZabbixAsync(topology, node, stop).ConfigureAwait(false);
+            var startup = await new SettingsReader(topology, node, stop).ZabbixAsync().ConfigureAwait(false);
             return limits with { AllowsUnsupported = startup["AllowUnsupportedDBVersions"] == "1" };
         }
     }
@@ -108,7 +108,7 @@ internal sealed record InstalledService(IReadOnlyList<ProgramReading> Programs)
 
     private static async Task<InstalledService> OfInstanceAsync(DrTopology topology, INode node, CancellationToken stop)
     {
-        var paths = await ServiceFiles.PathsAsync(topology, node, stop).ConfigureAwait(false);
+        var paths = await new SettingsReader(topology, node, stop).PathsAsync().ConfigureAwait(false);
         var (user, variables) = (topology.Postgres!.User, new Dictionary<string, string>());
         var programs = s_ofInstance.Select(name => $"{paths.PostgresBinDirectory}/{name}").ToList();
         var data = await NodeFiles.ReadTextAsync(node, $"{paths.PostgresDataDirectory}/PG_VERSION", stop, user)

@@ -57,7 +57,7 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
     public static async Task<NextStart> OfDataDirectoryAsync(
         DeploymentSession deployment, INode node, CancellationToken stop)
     {
-        var paths = await ServiceFiles.PathsAsync(deployment.Topology, node, stop).ConfigureAwait(false);
+        var paths = await deployment.SettingsOf(node, stop).PathsAsync().ConfigureAwait(false);
         var (data, user) = (paths.PostgresDataDirectory!, deployment.Topology.Postgres!.User);
         var fault = await FindDataDirectoryFaultAsync(node, data, user, stop).ConfigureAwait(false);
         return new(fault is null ? [] : [$"{data} {fault}"]);
@@ -86,13 +86,13 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
             "SELECT '', '' FROM pg_file_settings WHERE seqno < 0",
             EmbeddedText.Read("configuration-errors.sql", typeof(NextStart)),
         ];
-        var rows = await ServiceFiles.AskPostgresAsync(deployment, node, queries, stop).ConfigureAwait(false);
+        var rows = await deployment.Postgres.GetPairsAsync(node, queries, stop).ConfigureAwait(false);
         return new([.. rows.Select(row => $"{row.Name}: {row.Value}".TrimStart(':', ' '))]);
     }
 
     public static async Task<NextStart> OfEtcdAsync(DeploymentSession deployment, INode node, CancellationToken stop)
     {
-        var own = await ServiceFiles.EtcdAsync(deployment.Topology, node, stop).ConfigureAwait(false);
+        var own = await deployment.SettingsOf(node, stop).EtcdAsync().ConfigureAwait(false);
         List<string> faults = [.. ConfigurationRules.OfEtcd(own)];
         if (ProgramReading.OfEtcd(own.Unit) is not { } program)
         {
@@ -125,7 +125,7 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
     public static async Task<NextStart> OfPoolerAsync(DeploymentSession deployment, INode node, CancellationToken stop)
     {
         var pooler = deployment.Topology.Pooler!;
-        var (file, unit, _) = await ServiceFiles.PoolerAsync(pooler, node, stop).ConfigureAwait(false);
+        var (file, unit, _) = await deployment.SettingsOf(node, stop).PoolerAsync().ConfigureAwait(false);
         string[] arguments =
         [
             "-c", NodeScript.Read("check-pgbouncer.sh", typeof(NextStart)), "zabbixdr",
@@ -169,7 +169,7 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
 
     public static async Task<NextStart> OfZabbixAsync(DeploymentSession deployment, INode node, CancellationToken stop)
     {
-        var zabbix = await ServiceFiles.ZabbixAsync(deployment.Topology, node, stop).ConfigureAwait(false);
+        var zabbix = await deployment.SettingsOf(node, stop).ZabbixAsync().ConfigureAwait(false);
         if (ProgramReading.Of(zabbix.Unit, "zabbix_server") is not { } program)
         {
             return new([]) { Unvalidated = "its unit starts it through another program" };

@@ -12,13 +12,13 @@ internal sealed class PoolerFiles(PgBouncerFile settings, string? users, string?
 
     public string Account { get; private init; } = "";
 
-    /// <exception cref="DrException">Those of <see cref="ServiceFiles.PoolerAsync"/>.</exception>
-    public static Task<PoolerFiles> ReadAsync(PoolerSettings pooler, INode node, CancellationToken cancellation) =>
+    /// <exception cref="DrException">Those of <see cref="SettingsReader.PoolerAsync"/>.</exception>
+    public static Task<PoolerFiles> ReadAsync(DeploymentSession deployment, INode node, CancellationToken end) =>
         SharedReads.ReadAsync(
             (node, nameof(PoolerFiles)),
             async stop =>
             {
-                var (file, unit, account) = await ServiceFiles.PoolerAsync(pooler, node, stop).ConfigureAwait(false);
+                var (file, unit, account) = await deployment.SettingsOf(node, stop).PoolerAsync().ConfigureAwait(false);
                 var hba = AuthType(file) == "hba" ? file["auth_hba_file"] : null;
                 var texts = await Task.WhenAll(TextAsync(file["auth_file"]), TextAsync(hba)).ConfigureAwait(false);
                 return new PoolerFiles(file, texts[0], texts[1]) { Account = account };
@@ -27,7 +27,7 @@ internal sealed class PoolerFiles(PgBouncerFile settings, string? users, string?
                     ? await NodeFiles.ReadTextAsync(node, path, stop, unit.User).ConfigureAwait(false) ?? ""
                     : null;
             },
-            cancellation);
+            end);
 
     public string? SecretOf(string user) => PgBouncerUsers.SecretOf(users ?? "", user);
 

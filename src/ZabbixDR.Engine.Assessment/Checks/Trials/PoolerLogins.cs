@@ -39,7 +39,7 @@ internal static class PoolerLogins
         try
         {
             var (user, password) = (zabbix.DatabaseUser, zabbix["DBPassword"]);
-            var files = await PoolerFiles.ReadAsync(pooler, node, stop).ConfigureAwait(false);
+            var files = await PoolerFiles.ReadAsync(deployment, node, stop).ConfigureAwait(false);
             if (files.Obstacle(database, user, password) is { } obstacle)
             {
                 return trial with { Result = new(LoginOutcome.Refused, obstacle) };
@@ -47,7 +47,7 @@ internal static class PoolerLogins
 
             var digests = await SharedReads.ReadAsync(
                 (node, nameof(PoolerCredentials)),
-                token => ServiceFiles.AskPostgresAsync(deployment, node, [PoolerCredentials.DigestQuery], token),
+                token => deployment.Postgres.GetPairsAsync(node, [PoolerCredentials.DigestQuery], token),
                 stop).ConfigureAwait(false);
             foreach (var credentials in PoolerCredentials.For(files, database, user, password, digests.ToDictionary()))
             {

@@ -155,7 +155,7 @@ internal sealed class ZabbixLoginTrials(
         async Task<LoginResult> AskAsync()
         {
             var (files, _) = server is null || state.Topology.Pooler is null ? default : await DrException
-                .TryAsync(() => PoolerFiles.ReadAsync(Pooler, deployment.Nodes.Get(server.Name), stop))
+                .TryAsync(() => PoolerFiles.ReadAsync(deployment, deployment.Nodes.Get(server.Name), stop))
                 .ConfigureAwait(false);
             if (Zabbix["DBName"] is { } name && files?.AuthenticatesAlone(name, Zabbix.DatabaseUser) is true)
             {

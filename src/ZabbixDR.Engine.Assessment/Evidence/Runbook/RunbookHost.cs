@@ -1,7 +1,6 @@
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Etcd.Config;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Patroni.Config;
 
 namespace ZabbixDR.Engine.Evidence.Runbook;
@@ -42,13 +41,13 @@ internal sealed record RunbookHost(DrTopologyNode Node, NodePaths? Paths)
     /// <exception cref="DrException">Those of the node, and of reading etcd's and Patroni's settings.</exception>
     public static async Task<RunbookHost> ReadAsync(DrTopology topology, INode node, CancellationToken cancellation)
     {
-        var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false));
+        var paths = await new SettingsReader(topology, node, cancellation).PathsAsync().ConfigureAwait(false);
         var roles = node.Definition.Roles;
         var etcd = roles.Contains(NodeRole.Etcd)
             ? await EtcdMemberConfig.ReadAsync(node, paths.EtcdUnit, cancellation).ConfigureAwait(false)
             : null;
         var patroni = roles.Contains(NodeRole.Postgres)
-            ? await PatroniOnNode.ReadAsync(topology, node, cancellation).ConfigureAwait(false)
+            ? await new SettingsReader(topology, node, cancellation).PatroniAsync().ConfigureAwait(false)
             : null;
         var find = new ObservingCommand("find", "/etc/systemd/system", "-path", "*.wants/*", "-printf", @"%f\n")
         {

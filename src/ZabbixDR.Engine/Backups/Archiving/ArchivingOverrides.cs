@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Config;
 
@@ -27,8 +26,8 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
     {
         // Fails if Patroni does not run there: the node would keep its old settings without notice.
         await deployment.Patroni.GetStatusAsync(node, cancellation).ConfigureAwait(false);
-        var topology = deployment.Topology;
-        var patroni = await PatroniOnNode.ReadAsync(topology, node, cancellation).ConfigureAwait(false);
+        var (topology, settings) = (deployment.Topology, deployment.SettingsOf(node, cancellation));
+        var patroni = await settings.PatroniAsync().ConfigureAwait(false);
         if (patroni is not null && Find(patroni).ToList() is { Count: > 0 } local)
         {
             throw ArchivingOverridden(
@@ -38,8 +37,8 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
                     + $"then run patronictl reload {topology.Patroni!.Scope}.");
         }
 
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var directory = patroni?.File.DataDirectory ?? new NodePaths(topology, platform).PostgresDataDirectory;
+        var paths = await settings.PathsAsync().ConfigureAwait(false);
+        var directory = patroni?.File.DataDirectory ?? paths.PostgresDataDirectory;
         var path = $"{directory}/{AutoConf.FileName}";
         var text = await NodeFiles.ReadTextAsync(node, path, cancellation, topology.Postgres!.User)
             .ConfigureAwait(false);

@@ -29,7 +29,7 @@ internal sealed class GuardChange(
     public static async Task<GuardChange> OfPresentAsync(
         DeploymentSession deployment, INode node, CancellationToken cancellation)
     {
-        var (own, _) = await DrException.TryAsync(() => PgBackRestOnNode.ReadAsync(deployment, node, cancellation))
+        var (own, _) = await DrException.TryAsync(deployment.SettingsOf(node, cancellation).PgBackRestAsync)
             .ConfigureAwait(false);
         var text = own?.Text ?? ConfigurationText.Parse("");
         return new(

@@ -26,7 +26,7 @@ internal static class RetentionGuard
         async Task<NodeRetention> ReadOneAsync(INode node, CancellationToken stop) => new(
             node.Name,
             deployment.PgBackRest.Stanza,
-            (await PgBackRestOnNode.ReadAsync(deployment, node, stop).ConfigureAwait(false)).Text,
+            (await deployment.SettingsOf(node, stop).PgBackRestAsync().ConfigureAwait(false)).Text,
             await PgBackRestEnvironment.ReadLoginsAsync(node, stop).ConfigureAwait(false));
     }
 

@@ -15,7 +15,7 @@ internal static class NodeDisks
     public static async Task<IReadOnlyList<DiskSpace>> ReadAsync(
         DrTopology topology, INode node, IEnumerable<string> others, CancellationToken cancellation)
     {
-        var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false));
+        var paths = await new SettingsReader(topology, node, cancellation).PathsAsync().ConfigureAwait(false);
         var roles = node.Definition.Roles;
         var postgres = roles.Contains(NodeRole.Postgres) ? topology.Postgres : null;
         var data = paths.PostgresDataDirectory!;
@@ -53,7 +53,7 @@ internal static class NodeDisks
 
         async Task<IReadOnlyList<(string Path, string Run)>> ListAsync(CancellationToken stop)
         {
-            var paths = new NodePaths(state.Topology, await NodePlatform.ReadAsync(node, stop).ConfigureAwait(false));
+            var paths = await new SettingsReader(state.Topology, node, stop).PathsAsync().ConfigureAwait(false);
             var follow = new ObservingCommand("realpath", "-m", "--", paths.PostgresDataDirectory!)
             {
                 User = postgres.User,

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation.History;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.PgBackRest;
@@ -61,8 +60,8 @@ internal sealed record RebuildCheck(string? Divergence, string? BackupFault, str
 
         async Task<List<WalSegment>> ListWalAsync(INode node)
         {
-            var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-            var folder = $"{new NodePaths(state.Topology, platform).PostgresDataDirectory}/pg_wal/";
+            var paths = await new SettingsReader(state.Topology, node, cancellation).PathsAsync().ConfigureAwait(false);
+            var folder = $"{paths.PostgresDataDirectory}/pg_wal/";
 
             // ls ends with 2 if the standby has no data.
             var list = new ObservingCommand("ls", "-U", "--", folder)
@@ -154,7 +153,7 @@ internal sealed record RebuildCheck(string? Divergence, string? BackupFault, str
     internal static async Task<bool> UsesBackupAsync(
         DeploymentSession deployment, INode standby, INode primary, CancellationToken cancellation)
     {
-        var own = await PatroniOnNode.ReadAsync(deployment.Topology, standby, cancellation).ConfigureAwait(false);
+        var own = await deployment.SettingsOf(standby, cancellation).PatroniAsync().ConfigureAwait(false);
         var (shared, _) = await DrException
             .TryAsync(() => deployment.Patroni.GetConfigurationAsync(primary, cancellation)).ConfigureAwait(false);
         var methods = new ReplicaMethods(shared, own);

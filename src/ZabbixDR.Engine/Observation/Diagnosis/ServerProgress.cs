@@ -79,7 +79,7 @@ internal sealed record ServerProgress
 
     private static async Task<string?> FindMissingAsync(DeploymentState state, INode node, CancellationToken stop)
     {
-        var paths = await ServiceFiles.PathsAsync(state.Topology, node, stop).ConfigureAwait(false);
+        var paths = await new SettingsReader(state.Topology, node, stop).PathsAsync().ConfigureAwait(false);
         var (data, user) = (paths.PostgresDataDirectory!, state.Topology.Postgres!.User);
 
         // Before the control file: a restartpoint in between must not make a removed segment look needed.

@@ -15,8 +15,7 @@ internal sealed record StopFile(string Path, string User, IReadOnlyList<string> 
     {
         var client = deployment.PgBackRest;
         var (stanza, file) = (client.Stanza, deployment.Topology.PgBackRest!.ConfigFile);
-        var paths = await ServiceFiles.PathsAsync(deployment.Topology, node, cancellation).ConfigureAwait(false);
-        var sources = await client.ConfigurationOn(node).ReadSourcesAsync(paths.PgBackRestConfigFiles, cancellation)
+        var sources = await deployment.SettingsOf(node, cancellation).MaskedPgBackRestFilesAsync()
             .ConfigureAwait(false);
         var (text, user) = (ConfigurationText.Parse(sources.Whole ?? ""), client.UserOn(node.Definition));
         var files = new List<StopFile>();

@@ -23,16 +23,13 @@ internal sealed partial class ReadNodeSettings
     private readonly DrTopology _topology;
     private readonly INode _node;
     private readonly NodePaths _paths;
-    private readonly SettingsSource _files;
+    private readonly SettingsReader _files;
     private readonly CancellationToken _cancellation;
     private PgBackRestSettingsOfNode? _pgBackRest;
 
     private ReadNodeSettings(
-        DrTopology topology, INode node, NodePaths paths, IArchivedFiles? archive, CancellationToken cancellation)
-    {
-        (_topology, _node, _paths, _cancellation) = (topology, node, paths, cancellation);
-        _files = new SettingsSource(node, paths, archive, cancellation);
-    }
+        DrTopology topology, INode node, NodePaths paths, SettingsReader files, CancellationToken cancellation) =>
+        (_topology, _node, _paths, _files, _cancellation) = (topology, node, paths, files, cancellation);
 
     private SecretReader? Secrets { get; init; }
 
@@ -63,15 +60,14 @@ internal sealed partial class ReadNodeSettings
     public static async Task<NodeSettings> RunAsync(
         DrTopology topology, INode node, IArchivedFiles? archive, SecretReader? secrets, CancellationToken cancellation)
     {
-        var (layout, failure) = await DrException.TryAsync(() => NodePlatform.ReadAsync(node, cancellation))
-            .ConfigureAwait(false);
-        if (layout is null)
+        var files = new SettingsReader(topology, node, cancellation, archive);
+        var (paths, failure) = await DrException.TryAsync(files.PathsAsync).ConfigureAwait(false);
+        if (paths is null)
         {
             return new NodeSettings(node.Definition, []) { Unread = [("node.reachable", failure!)] };
         }
 
-        var paths = new NodePaths(topology, layout);
-        var reader = new ReadNodeSettings(topology, node, paths, archive, cancellation) { Secrets = secrets };
+        var reader = new ReadNodeSettings(topology, node, paths, files, cancellation) { Secrets = secrets };
         return await reader.ReadAsync(hasData: archive is null).ConfigureAwait(false);
     }
 
@@ -121,7 +117,7 @@ internal sealed partial class ReadNodeSettings
 
     private async Task PatroniAsync()
     {
-        var (path, patroni) = await _files.PatroniAsync().ConfigureAwait(false);
+        var (path, patroni) = await _files.FindPatroniAsync().ConfigureAwait(false);
         if (patroni is null)
         {
             _settings.Add(Setting.OfKey(PatroniSettingsOfNode.FileId, Agreement.None, path, null));
@@ -177,8 +173,8 @@ internal sealed partial class ReadNodeSettings
     {
         const string Id = PgBackRestSettingsOfNode.FileId;
         var isServer = _node.Definition.Roles.Contains(NodeRole.Postgres);
-        var sources = await _files.PgBackRestAsync(isServer ? _topology.Postgres!.User : _topology.PgBackRest!.HostUser)
-            .ConfigureAwait(false);
+        var user = isServer ? _topology.Postgres!.User : _topology.PgBackRest!.HostUser;
+        var sources = await _files.PgBackRestWithSecretsAsync(user).ConfigureAwait(false);
         if (sources.Whole is not { } text)
         {
             _settings.Add(Setting.OfKey(Id, Agreement.None, string.Join(" or ", _paths.PgBackRestConfigFiles), null));
@@ -229,14 +225,9 @@ internal sealed partial class ReadNodeSettings
 
     private async Task PoolerAsync()
     {
-        var pooler = _topology.Pooler!;
-        var unit = await _files.UnitAsync(pooler.Unit).ConfigureAwait(false);
-        var user = await ServiceFiles.ReaderOfAsync(_node, unit.User, pooler.ConfigFile, _cancellation)
-            .ConfigureAwait(false);
-        var file = await PgBouncerFile.ReadAsync(pooler.ConfigFile, path => _files.ReadAsync(path, user))
-            .ConfigureAwait(false);
+        var (file, unit) = await _files.FindPoolerAsync().ConfigureAwait(false);
         if (file?["auth_file"] is ['/', ..] users
-            && await _files.ReadAsync(users, user).ConfigureAwait(false) is { } text)
+            && await _files.ReadAsync(users, unit.User).ConfigureAwait(false) is { } text)
         {
             var logins = PgBouncerUsers.Entries(text).SelectMany(entry => Setting.OfSecret(
                 $"PgBouncer's password for {entry.User}", Agreement.Logins, entry.Secret, role: entry.User));
@@ -274,7 +265,7 @@ internal sealed partial class ReadNodeSettings
 
     private async Task ZabbixAsync()
     {
-        if (await _files.ZabbixAsync().ConfigureAwait(false) is var (zabbix, files))
+        if (await _files.FindZabbixAsync().ConfigureAwait(false) is var (zabbix, files))
         {
             var role = zabbix["DBUser"] ?? zabbix.Account;
             Add(Setting.OfSecret(ZabbixPassword, Agreement.Logins, zabbix["DBPassword"], role: role), files);

@@ -117,7 +117,7 @@ internal sealed record ArchiveConflict(string Node, string Segment, int Timeline
     public static async Task<string> WalFolderAsync(
         DeploymentSession deployment, INode node, CancellationToken cancellation)
     {
-        var paths = await ServiceFiles.PathsAsync(deployment.Topology, node, cancellation).ConfigureAwait(false);
+        var paths = await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
         return $"{paths.PostgresDataDirectory}/pg_wal";
     }
 

@@ -81,7 +81,7 @@ internal static class StandbyRecords
                 return false;
             }
 
-            var paths = await ServiceFiles.PathsAsync(deployment.Topology, primary, cancellation).ConfigureAwait(false);
+            var paths = await deployment.SettingsOf(primary, cancellation).PathsAsync().ConfigureAwait(false);
             var name = path.At((replayed.Position - 1) / size, size).Name(size);
             var (bin, file) = (paths.PostgresBinDirectory!, $"{paths.PostgresDataDirectory}/pg_wal/{name}");
             var read = new ObservingCommand("sh", "-c", LastEnd, "sh", bin, $"{replayed}", file) { User = user };

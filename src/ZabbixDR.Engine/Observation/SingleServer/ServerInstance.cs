@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
-
 namespace ZabbixDR.Engine.Observation.SingleServer;
 
 /// <summary>
@@ -26,7 +24,7 @@ internal sealed record ServerInstance(ForeignManager? Manager, DrException? Obje
             return new(null, null);
         }
 
-        var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false));
+        var paths = await new SettingsReader(topology, node, cancellation).PathsAsync().ConfigureAwait(false);
         var (data, config) = (paths.PostgresDataDirectory!, paths.PostgresConfigDirectory!);
         var socket = $"{postgres.SocketDirectory}/.s.PGSQL.{postgres.Port}";
         var compare = new ObservingCommand("sh", "-c", s_script, "zabbixdr", socket, data, config, paths.DatabaseUnit)

@@ -39,7 +39,7 @@ internal sealed record HostStorage(
         DeploymentState state, INode node, IEnumerable<string> others, CancellationToken cancellation)
     {
         var topology = state.Topology;
-        var data = (await ServiceFiles.PathsAsync(topology, node, cancellation).ConfigureAwait(false))
+        var data = (await new SettingsReader(topology, node, cancellation).PathsAsync().ConfigureAwait(false))
             .PostgresDataDirectory!;
         var paths = RepositoryRules.In(topology).Where(one => IsPathOn(one, node.Name)).Select(one => one.Path)
             .Union(others).ToList();

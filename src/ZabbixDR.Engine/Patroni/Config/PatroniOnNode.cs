@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Nodes.Units;
 
@@ -51,25 +50,6 @@ internal sealed class PatroniOnNode
         string? Part(string key) => Text("restapi", key) ?? Text("restapi", "authentication", key);
         var login = Part("username") is { } user ? $"{user}:{Part("password")}" : Text("restapi", "auth");
         return login is null ? null : new Secret(login);
-    }
-
-    /// <summary>Reads it where the topology, the node's platform and Patroni's unit place it.</summary>
-    /// <returns>Null where there is none.</returns>
-    /// <exception cref="DrException">
-    /// <c>PatroniFileUnreadable</c>, <c>PlatformUnknown</c>, those of <see cref="NodeFiles"/>.
-    /// </exception>
-    public static async Task<PatroniOnNode?> ReadAsync(
-        DrTopology topology, INode node, CancellationToken cancellation)
-    {
-        // The host of a single server may have the sample file of a Patroni that is installed and not used.
-        if (!topology.Layout().HasPatroni)
-        {
-            return null;
-        }
-
-        var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false));
-        var unit = await PatroniUnit.ReadAsync(node, paths.PatroniUnit, cancellation).ConfigureAwait(false);
-        return await ReadAsync(node, unit, paths.PatroniConfigFile, cancellation).ConfigureAwait(false);
     }
 
     /// <summary>Reads it where Patroni's unit places it.</summary>

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -109,17 +108,17 @@ internal sealed record CopyPlace(
         CancellationToken cancellation)
     {
         await SharedNode.DemandFreeAsync(node, Finding, cancellation).ConfigureAwait(false);
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var paths = new NodePaths(deployment.Topology, platform);
+        var paths = await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
         var data = paths.PostgresDataDirectory!;
         var wanted = request.Directory?.TrimEnd('/') ?? Parent(data);
         var (postgres, version) = (deployment.Topology.Postgres!, PostgresPrograms.VersionOf(set));
         var bin = version == postgres.Version
             ? paths.PostgresBinDirectory
-            : await PostgresPrograms.FindAsync(postgres, node, platform, version, cancellation).ConfigureAwait(false);
+            : await PostgresPrograms.FindAsync(postgres, node, paths.Layout, version, cancellation)
+                .ConfigureAwait(false);
         if (bin is null)
         {
-            return (null, $"it lacks PostgreSQL {version} ({PostgresPrograms.Advice(platform, version)})");
+            return (null, $"it lacks PostgreSQL {version} ({PostgresPrograms.Advice(paths.Layout, version)})");
         }
 
         var command = new ObservingCommand("sh", "-c", s_measure, "sh", wanted, bin) { User = "root" };

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
@@ -65,8 +64,7 @@ internal sealed record FreshSeed(
         var configuration = await ConfigurationToKeep.FindAsync(deployment, healthy, first.Node, snapshot, cancellation)
             .ConfigureAwait(false) ?? throw EtcdFreshErrors.PatroniConfigurationUnknown(folder);
         var user = RequireUser(deployment.Topology.Etcd!, content);
-        var platform = await NodePlatform.ReadAsync(first.Node, cancellation).ConfigureAwait(false);
-        var patroniFile = new Topology.NodePaths(deployment.Topology, platform).PatroniConfigFile;
+        var paths = await deployment.SettingsOf(first.Node, cancellation).PathsAsync().ConfigureAwait(false);
         var seed = new FreshSeed(
             file,
             folder,
@@ -74,7 +72,7 @@ internal sealed record FreshSeed(
             configuration,
             user,
             null,
-            patroniFile,
+            paths.PatroniConfigFile,
             content?.Users ?? [],
             content?.Grants ?? []);
         if (content is not null || user is null)
@@ -82,8 +80,7 @@ internal sealed record FreshSeed(
             return seed;
         }
 
-        var patroni = await PatroniOnNode.ReadAsync(deployment.Topology, first.Node, cancellation)
-            .ConfigureAwait(false);
+        var patroni = await deployment.SettingsOf(first.Node, cancellation).PatroniAsync().ConfigureAwait(false);
         var patroniUser = patroni?.File.EtcdUser == user ? null : patroni?.File.EtcdUser;
         return seed with
         {

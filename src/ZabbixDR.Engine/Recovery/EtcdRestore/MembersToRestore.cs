@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Etcd.Config;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore;
@@ -62,8 +61,7 @@ internal static class MembersToRestore
     private static async Task<MemberToRestore> ReadAsync(
         DeploymentSession deployment, INode node, long needed, string run, CancellationToken cancellation)
     {
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var unit = new Topology.NodePaths(deployment.Topology, platform).EtcdUnit;
+        var unit = (await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false)).EtcdUnit;
         var config = await EtcdMemberConfig.ReadAsync(node, unit, cancellation).ConfigureAwait(false);
         await SeparateWal.RequireMovableAsync(node, config, cancellation).ConfigureAwait(false);
         var tool = await FindProgramAsync(node, config, cancellation, "etcdutl", "etcdctl").ConfigureAwait(false);

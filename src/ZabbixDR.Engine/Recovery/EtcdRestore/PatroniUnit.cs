@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
@@ -26,10 +25,9 @@ internal sealed record PatroniUnit(INode Node, string Unit)
         // A frozen Patroni does not feed the watchdog, which would then reset the node.
         async Task<PatroniUnit> ReadOneAsync(INode node)
         {
-            var platform = state.Server(node.Name).Postgres.Unknown is { } failure
+            var unit = state.Server(node.Name).Postgres.Unknown is { } failure
                 ? throw failure
-                : await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-            var unit = new Topology.NodePaths(deployment.Topology, platform).PatroniUnit;
+                : (await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false)).PatroniUnit;
             var process = (await UnitReport.ReadAsync(node, unit, cancellation).ConfigureAwait(false)).MainPid;
             var watchdog = process > 0
                 ? await PatroniWatchdog.FindAsync(node, process, cancellation).ConfigureAwait(false)

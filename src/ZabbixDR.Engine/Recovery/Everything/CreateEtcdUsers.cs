@@ -1,7 +1,6 @@
 using Etcdserverpb;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Etcd.Transport;
-using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Recovery.Everything;
@@ -57,7 +56,7 @@ internal sealed record CreateEtcdUsers : RunStep
         if (Users.Patroni is { } patroni)
         {
             var node = RunNodes.Observe(Users.PatroniNode);
-            var file = await PatroniOnNode.ReadAsync(Deployment.Topology, node, cancellation).ConfigureAwait(false);
+            var file = await Deployment.SettingsOf(node, cancellation).PatroniAsync().ConfigureAwait(false);
             var roles = Users.Roles ?? [new(patroni, $"readwrite [{Users.Folder}/, {Users.Folder}0)")];
             await AddRolesAsync(etcd, roles, cancellation).ConfigureAwait(false);
             await AddAsync(patroni, file?.EtcdPassword()?.Reveal() ?? "", roles.Select(role => role.Name))

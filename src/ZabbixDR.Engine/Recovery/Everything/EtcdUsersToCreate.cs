@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Patroni;
-using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 
 namespace ZabbixDR.Engine.Recovery.Everything;
@@ -45,7 +44,7 @@ internal sealed record EtcdUsersToCreate(string Root, string? Patroni, string Pa
             return null;
         }
 
-        var patroni = await PatroniOnNode.ReadAsync(deployment.Topology, node, cancellation).ConfigureAwait(false);
+        var patroni = await deployment.SettingsOf(node, cancellation).PatroniAsync().ConfigureAwait(false);
         var own = patroni?.File.EtcdUser == user ? null : patroni?.File.EtcdUser;
         return new EtcdUsersToCreate(user, own, node.Name, DcsKeys.Folder(deployment.Patroni.Settings));
     }

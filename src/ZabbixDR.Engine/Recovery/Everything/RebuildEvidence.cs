@@ -1,7 +1,6 @@
 using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Etcd.Config;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
@@ -75,10 +74,9 @@ internal sealed record RebuildEvidence(IReadOnlyList<string> Archives, IReadOnly
 
         async Task ReadMemberAsync(INode node)
         {
-            var layout = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
+            var paths = await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
             var files = new RestoredFiles(deployment.Configuration, archives.Nodes[node.Name], node);
-            await HostToRebuild.FindMemberAsync(
-                files, new NewHost(node, new NodePaths(deployment.Topology, layout), []), run: "", cancellation)
+            await HostToRebuild.FindMemberAsync(files, new NewHost(node, paths, []), run: "", cancellation)
                 .ConfigureAwait(false);
         }
     }

@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
@@ -45,7 +44,7 @@ internal static class RebuildPreview
     public static async Task<bool> IsNewHostAsync(
         DeploymentSession deployment, INode node, CancellationToken cancellation)
     {
-        var paths = await ServiceFiles.PathsAsync(deployment.Topology, node, cancellation).ConfigureAwait(false);
+        var paths = await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
         string[] places = [.. paths.PgBackRestConfigFiles, PgBackRestSources.Folder];
         var section = $"[{deployment.PgBackRest.Stanza}]";
         var search = new ObservingCommand("grep", ["-RhsF", "--", section, .. places])

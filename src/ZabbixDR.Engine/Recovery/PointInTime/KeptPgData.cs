@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs.Journals;
@@ -115,8 +114,7 @@ public static class KeptPgData
     private static async Task<IReadOnlyList<(string Path, string Run)>> PathsAsync(
         DeploymentSession deployment, INode node, CancellationToken cancellation)
     {
-        var layout = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var paths = new Topology.NodePaths(deployment.Topology, layout);
+        var paths = await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
         var user = deployment.Topology.Postgres!.User;
         var data = await ServerToRecover
             .FollowAsync(node, paths.PostgresDataDirectory!.TrimEnd('/'), user, cancellation).ConfigureAwait(false);

@@ -116,8 +116,8 @@ internal sealed record RecoveryFacts(
 
         async Task<(INode Node, string Unit)> ReadZabbixAsync(INode node)
         {
-            var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-            return (node, new Topology.NodePaths(deployment.Topology, platform).ZabbixServerUnit);
+            var paths = await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
+            return (node, paths.ZabbixServerUnit);
         }
     }
 }

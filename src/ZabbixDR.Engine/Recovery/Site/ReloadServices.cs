@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
 using ZabbixDR.Engine.Runs.Journals;
 
@@ -74,8 +73,7 @@ internal sealed record ReloadServices : NodeStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        var paths =
-            new NodePaths(Deployment.Topology, await NodePlatform.ReadAsync(Seen, cancellation).ConfigureAwait(false));
+        var paths = await Deployment.SettingsOf(Seen, cancellation).PathsAsync().ConfigureAwait(false);
         var commands = Units
             .Select(unit => (Name: unit, Command: AsRoot("systemctl", Restarts ? "restart" : "reload", unit))).ToList();
         if (HasPostgres)

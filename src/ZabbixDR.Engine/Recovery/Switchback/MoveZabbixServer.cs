@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs.Locks;
@@ -84,8 +83,8 @@ internal sealed record MoveZabbixServer : RunStep
 
         var host = HostOf(active)!;
         var changed = RunNodes.Change(host.Name);
-        var layout = await NodePlatform.ReadAsync(host, cancellation).ConfigureAwait(false);
-        var pause = PauseOf(new NodePaths(Deployment.Topology, layout).ZabbixServerUnit);
+        var paths = await Deployment.SettingsOf(host, cancellation).PathsAsync().ConfigureAwait(false);
+        var pause = PauseOf(paths.ZabbixServerUnit);
         await NodeUnits.StartAsync(changed, pause, cancellation).ConfigureAwait(false);
         try
         {

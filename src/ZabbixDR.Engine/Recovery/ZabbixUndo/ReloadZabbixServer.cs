@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
-
 namespace ZabbixDR.Engine.Recovery.ZabbixUndo;
 
 /// <summary>
@@ -19,8 +17,8 @@ internal static class ReloadZabbixServer
         // A standby refuses it, also with exit code 0.
         async Task<bool> ReloadAsync(INode node, CancellationToken stop)
         {
-            var platform = await NodePlatform.ReadAsync(node, stop).ConfigureAwait(false);
-            var file = new NodePaths(deployment.Topology, platform).ZabbixServerConfigFile;
+            var paths = await deployment.SettingsOf(node, stop).PathsAsync().ConfigureAwait(false);
+            var file = paths.ZabbixServerConfigFile;
             var reload = new ChangingCommand("zabbix_server", "-c", file, "-R", "config_cache_reload")
             {
                 User = "zabbix",

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Runs.Waits;
@@ -33,7 +32,7 @@ internal static class ReadServerData
 
             var node = deployment.Nodes.Get(server.Name);
             var dumping = DrException.TryAsync(() => node.RunAsync(dump with { TimeLimit = limit }, cancellation));
-            var settings = DrException.TryAsync(() => PatroniOnNode.ReadAsync(topology, node, cancellation));
+            var settings = DrException.TryAsync(new SettingsReader(topology, node, cancellation).PatroniAsync);
             await Task.WhenAll(dumping, settings).ConfigureAwait(false);
             var (own, _) = await settings.ConfigureAwait(false);
             server = server with { Settings = own, IsBarred = IsBarred(own) };
@@ -69,8 +68,8 @@ internal static class ReadServerData
         // The move is in the journal before it happens, and an undo may have reversed it.
         async Task<ControlFile?> ReadControlAsync()
         {
-            var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-            var (paths, user) = (new NodePaths(deployment.Topology, platform), deployment.Topology.Postgres!.User);
+            var paths = await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
+            var user = deployment.Topology.Postgres!.User;
             var left = found.BlockOn(node.Name, NodeRole.Postgres)?.Data;
             var data = left is { Kind: LeftDataKind.Moved, Path: { } aside }
                 && await NodeFiles.StatAsync(node, aside, cancellation).ConfigureAwait(false) is not null

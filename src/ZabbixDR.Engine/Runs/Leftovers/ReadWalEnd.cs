@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.PgBackRest.Wal;
 
 namespace ZabbixDR.Engine.Runs.Leftovers;
@@ -23,8 +22,7 @@ internal static partial class ReadWalEnd
     public static async Task<ServerData> MeasureAsync(
         DeploymentSession deployment, INode node, ControlFile control, CancellationToken cancellation)
     {
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var paths = new NodePaths(deployment.Topology, platform);
+        var paths = await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
         var dump = Command(paths.PostgresBinDirectory!, paths.PostgresDataDirectory!, control) with
         {
             User = deployment.Topology.Postgres!.User,

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Patroni.Config;
-
 namespace ZabbixDR.Engine.Runs.Prerequisites;
 
 /// <summary>
@@ -22,7 +20,7 @@ internal sealed record PatroniLoginNeeded(string Node) : Prerequisite(Node)
                 // It has started just now, or a firewall is in the way.
                 await deployment.Patroni.TryLoginAsync(node, cancellation).ConfigureAwait(false);
             }
-            else if (await PatroniOnNode.ReadAsync(deployment.Topology, node, cancellation).ConfigureAwait(false)
+            else if (await deployment.SettingsOf(node, cancellation).PatroniAsync().ConfigureAwait(false)
                 is { } configuration)
             {
                 deployment.Patroni.RequireLoginOf(node, configuration, cancellation);

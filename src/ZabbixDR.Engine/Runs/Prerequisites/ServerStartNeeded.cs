@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
-
 namespace ZabbixDR.Engine.Runs.Prerequisites;
 
 /// <summary>
@@ -20,8 +18,7 @@ internal sealed record ServerStartNeeded(string Node) : Prerequisite(Node)
     public override async Task TryAsync(DeploymentSession deployment, CancellationToken cancellation)
     {
         var (node, postgres) = (deployment.Nodes.Get(Node!), deployment.Topology.Postgres!);
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var paths = new NodePaths(deployment.Topology, platform);
+        var paths = await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
         var query = Psql.ForReading(Psql.OnCluster(postgres, HbaErrors).Arguments);
         string[] folders = [paths.PostgresBinDirectory!, paths.PostgresConfigDirectory!, paths.PostgresDataDirectory!];
         var check = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", .. folders, Psql.Program, .. query])

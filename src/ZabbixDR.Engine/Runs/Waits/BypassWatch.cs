@@ -182,8 +182,7 @@ internal sealed class BypassWatch : IAsyncDisposable
             return null;
         }
 
-        var platform = await NodePlatform.ReadAsync(node, end).ConfigureAwait(false);
-        var data = new NodePaths(_deployment.Topology, platform).PostgresDataDirectory!;
+        var data = (await _deployment.SettingsOf(node, end).PathsAsync().ConfigureAwait(false)).PostgresDataDirectory!;
         var mounts = await RepositoryGuard.FindAboveAsync(node, repository.Path, end).ConfigureAwait(false);
         if (mounts is not [var top, ..] || !MayDetach(top, repository, data))
         {

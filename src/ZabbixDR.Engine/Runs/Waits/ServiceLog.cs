@@ -1,10 +1,6 @@
-using ZabbixDR.Engine.Etcd.Config;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Sudo;
 using ZabbixDR.Engine.Nodes.Units;
-using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Runs.Waits.Logs;
-using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Runs.Waits;
 
@@ -40,12 +36,12 @@ internal sealed partial record ServiceLog(string Unit)
     public static async Task<ServiceLog> FindAsync(
         DrTopology topology, INode node, NodeRole role, CancellationToken cancellation)
     {
-        var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false));
+        var settings = new SettingsReader(topology, node, cancellation);
+        var paths = await settings.PathsAsync().ConfigureAwait(false);
         var log = new ServiceLog(paths.UnitOf(role)!);
         if (role == NodeRole.ZabbixServer)
         {
-            var own = await ZabbixServerFile.ReadAsync(node, paths.ZabbixServerConfigFile, cancellation)
-                .ConfigureAwait(false);
+            var own = await settings.ZabbixFileAsync().ConfigureAwait(false);
             log = log with { ZabbixLogType = own?.Setting("LogType") ?? "file" };
             var file = log.ZabbixLogType == "file" ? own?.Setting("LogFile") : null;
             return await log.WithFileAsync(node, file, cancellation).ConfigureAwait(false);
@@ -53,8 +49,7 @@ internal sealed partial record ServiceLog(string Unit)
 
         if (role == NodeRole.Etcd)
         {
-            var (etcd, _) = await DrException.TryAsync(() => EtcdStartup.ReadAsync(node, log.Unit, cancellation))
-                .ConfigureAwait(false);
+            var (etcd, _) = await DrException.TryAsync(settings.EtcdAsync).ConfigureAwait(false);
             var file = etcd?["log-outputs"]?.Split(',').FirstOrDefault(
                 output => output.StartsWith('/') && !output.StartsWith("/dev/", StringComparison.Ordinal));
             return await log.WithFileAsync(node, file, cancellation).ConfigureAwait(false);
@@ -66,8 +61,7 @@ internal sealed partial record ServiceLog(string Unit)
         }
 
         // A configuration that cannot be read may be the very fault. The journal has it then.
-        var (patroni, _) = await DrException.TryAsync(() => PatroniOnNode.ReadAsync(topology, node, cancellation))
-            .ConfigureAwait(false);
+        var (patroni, _) = await DrException.TryAsync(settings.PatroniAsync).ConfigureAwait(false);
         return log with
         {
             File = patroni?.Text("log", "dir") is { } folder
@@ -94,7 +88,7 @@ internal sealed partial record ServiceLog(string Unit)
             return await FindAsync(pooler, node, cancellation).ConfigureAwait(false);
         }
 
-        var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false));
+        var paths = await new SettingsReader(topology, node, cancellation).PathsAsync().ConfigureAwait(false);
         return node.Definition.Roles.Where(role => paths.UnitOf(role) == unit).ToList() is [var own, ..]
             ? await FindAsync(topology, node, own, cancellation).ConfigureAwait(false)
             : new ServiceLog(unit);

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Checks.Diagnosis;
 using ZabbixDR.Engine.PgBackRest.Config;
 

@@ -169,11 +169,9 @@ public sealed class SharedRulesTests
         : WrappedNode(new UnseenNode(definition)), INode
     {
         Task<CommandResult> INode.RunAsync(ObservingCommand command, CancellationToken cancellation) =>
-            command.Program switch
-            {
-                "pgbackrest" => Task.FromResult(new CommandResult(0, s_info, "")),
-                _ => files.RunAsync(command, cancellation),
-            };
+            command.Program == "pgbackrest"
+                ? Task.FromResult(new CommandResult(0, s_info, ""))
+                : files.RunAsync(command, cancellation);
 
         protected override Task<CommandResult> ChangeAsync(
             ChangingCommand command, Func<ChangingCommand, Task<CommandResult>> run) => run(command);

@@ -5,9 +5,10 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using ZabbixDR.Engine.Checks.Trials;
-using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Tests.Nodes;
+using ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 namespace ZabbixDR.Engine.Tests.Checks.Trials;
 
@@ -62,8 +63,9 @@ public sealed class TrialScriptTests
             using var chown = Process.Start("chown", ["nobody", file]);
             await chown.WaitForExitAsync();
 
-            Assert.Equal("nobody", await ServiceFiles.ReaderOfAsync(node, "root", file, CancellationToken.None));
-            Assert.Equal("pooler", await ServiceFiles.ReaderOfAsync(node, "pooler", file, CancellationToken.None));
+            var settings = new SettingsReader(SimulatedTopology.Of, node, CancellationToken.None);
+            Assert.Equal("nobody", await settings.ReaderOfAsync("root", file));
+            Assert.Equal("pooler", await settings.ReaderOfAsync("pooler", file));
         }
         finally
         {

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Tests.Nodes;

@@ -69,8 +69,8 @@ internal sealed class WalFreeSpace : Check<WalSpace?>
 
     private static async Task<WalDisk> ReadDiskAsync(DrTopology topology, INode node, CancellationToken cancellation)
     {
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var wal = $"{new NodePaths(topology, platform).PostgresDataDirectory}/pg_wal";
+        var paths = await new SettingsReader(topology, node, cancellation).PathsAsync().ConfigureAwait(false);
+        var wal = $"{paths.PostgresDataDirectory}/pg_wal";
 
         // Only its owner can follow pg_wal if it is a link.
         var free = Sections.OnlyObserves(topology) is null

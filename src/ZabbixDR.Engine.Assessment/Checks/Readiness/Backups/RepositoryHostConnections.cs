@@ -33,7 +33,7 @@ internal sealed class RepositoryHostConnections : LoginCheck
     private static async Task<LoginTrial[]> FromAsync(
         DeploymentSession deployment, DeploymentState state, INode host, CancellationToken cancellation)
     {
-        var own = await PgBackRestOnNode.ReadAsync(deployment, host, cancellation).ConfigureAwait(false);
+        var own = await deployment.SettingsOf(host, cancellation).PgBackRestAsync().ConfigureAwait(false);
         var servers = await BackupConnections.FindServersAsync(deployment, host, own.Text, cancellation)
             .ConfigureAwait(false);
         var trials = await Task.WhenAll(servers.Select(one => TryAsync(one.Entry, one.Node))).ConfigureAwait(false);

@@ -100,7 +100,7 @@ internal sealed class ClusterLogins : LoginCheck
     internal static async Task<LoginTrial[]> OfPgBackRestAsync(
         DeploymentSession deployment, DeploymentState state, INode node, CancellationToken cancellation)
     {
-        var config = await PgBackRestOnNode.ReadAsync(deployment, node, cancellation).ConfigureAwait(false);
+        var config = await deployment.SettingsOf(node, cancellation).PgBackRestAsync().ConfigureAwait(false);
         var (stanza, postgres) = (deployment.PgBackRest.Stanza, state.Topology.Postgres!);
         var servers = await BackupConnections.FindServersAsync(deployment, node, config.Text, cancellation)
             .ConfigureAwait(false);

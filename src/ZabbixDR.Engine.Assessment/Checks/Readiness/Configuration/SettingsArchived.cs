@@ -60,7 +60,7 @@ internal sealed class SettingsArchived : Check<ArchivedSettings>
         CheckContext context, DeploymentState state, CancellationToken cancellation)
     {
         var (node, archives) = (context.Servers[0], context.Deployment.Configuration);
-        var paths = await ServiceFiles.PathsAsync(state.Topology, node, cancellation).ConfigureAwait(false);
+        var paths = await new SettingsReader(state.Topology, node, cancellation).PathsAsync().ConfigureAwait(false);
         return DiskSpace.IsOn(paths.PostgresConfigDirectory!, paths.PostgresDataDirectory!)
             ? new(paths, default)
             : new(paths, await DrException.TryAsync(ListAsync).ConfigureAwait(false));

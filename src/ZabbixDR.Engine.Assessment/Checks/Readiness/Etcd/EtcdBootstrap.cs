@@ -50,5 +50,5 @@ internal sealed class EtcdBootstrap : Check<NodeFact<EtcdStartup>[]>
         state,
         context.Deployment.Nodes.With(NodeRole.Etcd),
         "etcd's configuration",
-        node => ServiceFiles.EtcdAsync(state.Topology, node, cancellation));
+        node => new SettingsReader(state.Topology, node, cancellation).EtcdAsync());
 }

@@ -52,7 +52,7 @@ internal sealed class EtcdCertificates : CertificateCheck
     private static async Task<CertificateReading[]> OfMemberAsync(
         DeploymentState state, INode node, CancellationToken cancellation)
     {
-        var own = await ServiceFiles.EtcdAsync(state.Topology, node, cancellation).ConfigureAwait(false);
+        var own = await new SettingsReader(state.Topology, node, cancellation).EtcdAsync().ConfigureAwait(false);
         var read = await EtcdCertificateFiles.ReadAsync(node, own, cancellation).ConfigureAwait(false);
         return [.. Served(state, node.Name), .. read];
     }

@@ -33,7 +33,7 @@ internal sealed class EtcdPeers : LoginCheck
             return [new LoginTrial("etcd's connection to its peers", Remedy) { Down = "no member lists the cluster" }];
         }
 
-        var own = await ServiceFiles.EtcdAsync(state.Topology, node, cancellation).ConfigureAwait(false);
+        var own = await new SettingsReader(state.Topology, node, cancellation).EtcdAsync().ConfigureAwait(false);
         var trials =
             from member in members
             where member.Node != node.Name && member.Name != own["name"]

@@ -49,8 +49,8 @@ internal sealed class NodeProgramsPresent(LayoutAdvice advice) : NodeCheck<IRead
         CheckContext context, INode node, CancellationToken cancellation)
     {
         var names = Needed(node.Definition.Roles).SelectMany(programs => programs).Append(Recommended);
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var bin = new NodePaths(context.Deployment.Topology, platform).PostgresBinDirectory;
+        var paths = await context.Deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
+        var bin = paths.PostgresBinDirectory;
         var found = await NodePrograms
             .FindAsync(node, names.Select(name => name == WalDump ? $"{bin}/{name}" : name), cancellation)
             .ConfigureAwait(false);

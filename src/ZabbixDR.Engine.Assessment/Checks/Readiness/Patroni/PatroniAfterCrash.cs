@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Patroni.Config;
 
@@ -31,8 +30,8 @@ internal sealed class PatroniAfterCrash : NodeCheck<(string Unit, string Restart
     protected override async Task<(string Unit, string Restart, bool IsWatched)> ReadAsync(
         CheckContext context, INode node, CancellationToken cancellation)
     {
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var unit = new NodePaths(context.Deployment.Topology, platform).PatroniUnit;
+        var paths = await context.Deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
+        var unit = paths.PatroniUnit;
         var shown = await UnitProperties.ReadAsync(node, unit, "Restart,MainPID", cancellation).ConfigureAwait(false);
         var restart = shown.All("Restart").FirstOrDefault("no");
         var isWatched = !s_restarts.Contains(restart) && shown.MainPid > 0

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Backups.Archiving;
-using ZabbixDR.Engine.Patroni.Config;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Patroni;
 
@@ -36,7 +35,8 @@ internal sealed class PatroniRestoreMethods : NodeCheck<(string Finding, string 
     {
         var topology = context.Deployment.Topology;
         var target = new ArchivingTarget(topology.PgBackRest!.Stanza, null);
-        return await PatroniOnNode.ReadAsync(topology, node, cancellation).ConfigureAwait(false) is { } patroni
+        return await new SettingsReader(topology, node, cancellation).PatroniAsync()
+            .ConfigureAwait(false) is { } patroni
             ? [.. RestoreMethods.Faults(patroni, target).Select(fault => (fault.Finding, fault.Remedy))]
             : null;
     }

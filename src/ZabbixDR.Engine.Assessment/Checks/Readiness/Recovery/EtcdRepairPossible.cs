@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 
@@ -26,8 +25,8 @@ internal sealed class EtcdRepairPossible : NodeCheck<Fact<string>>
         CheckContext context, INode node, CancellationToken cancellation) =>
         await DrException.TryAsync(async () =>
         {
-            var layout = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-            var unit = new NodePaths(context.Deployment.Topology, layout).EtcdUnit;
+            var paths = await context.Deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
+            var unit = paths.EtcdUnit;
             var member = await MemberToRejoin.ReadAsync(node, unit, run: "", cancellation).ConfigureAwait(false);
             await FencedMember.RehearseAsync(context.Deployment, node.Name.Equals, cancellation).ConfigureAwait(false);
             var size = await member.RequireRoomAsync(cancellation).ConfigureAwait(false);

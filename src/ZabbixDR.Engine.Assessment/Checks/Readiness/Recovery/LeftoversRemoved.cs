@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 
@@ -48,7 +47,7 @@ internal sealed class LeftoversRemoved : NodeCheck<IReadOnlyList<string>>
         CheckContext context, INode node, CancellationToken cancellation)
     {
         var topology = context.Deployment.Topology;
-        var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false));
+        var paths = await new SettingsReader(topology, node, cancellation).PathsAsync().ConfigureAwait(false);
         var data = paths.PostgresDataDirectory!.TrimEnd('/');
         var (before, after) = PostgresPrograms.Around(data, topology.Postgres!.Version) ?? ("", "");
         var list = new ObservingCommand("sh", "-c", s_script, "sh", data, before, after, $"{GraceDays}")

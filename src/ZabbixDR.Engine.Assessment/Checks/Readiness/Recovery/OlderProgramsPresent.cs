@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Recovery;
@@ -50,7 +49,7 @@ internal sealed class OlderProgramsPresent : Check<IReadOnlyList<NodeAnswer<Inst
 
         async Task<InstalledVersions> AskAsync(INode node, CancellationToken stop)
         {
-            var layout = await NodePlatform.ReadAsync(node, stop).ConfigureAwait(false);
+            var layout = (await context.Deployment.SettingsOf(node, stop).PathsAsync().ConfigureAwait(false)).Layout;
             var found = await Task.WhenAll(sets.Select(
                 same => PostgresPrograms.FindAsync(state.Topology.Postgres!, node, layout, same.Key, stop)))
                 .ConfigureAwait(false);

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Patroni.Config;
 
@@ -52,7 +51,7 @@ internal sealed class AsynchronousArchiving : NodeCheck<ArchivePush>
     protected override async Task<ArchivePush> ReadAsync(
         CheckContext context, INode node, CancellationToken cancellation)
     {
-        var own = await PgBackRestOnNode.ReadAsync(context.Deployment, node, cancellation).ConfigureAwait(false);
+        var own = await context.Deployment.SettingsOf(node, cancellation).PgBackRestAsync().ConfigureAwait(false);
         var stanza = context.Deployment.PgBackRest.Stanza;
         var setting = own.Text.InEffect(stanza, "archive-push", "archive-async");
         var archiver = await context.Deployment.Postgres.GetArchiverAsync(node, cancellation).ConfigureAwait(false);

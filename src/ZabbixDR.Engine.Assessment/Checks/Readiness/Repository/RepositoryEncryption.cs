@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Backups;
-
 namespace ZabbixDR.Engine.Checks.Readiness.Repository;
 
 /// <summary>Whoever can read a repository's storage does not get Zabbix's database with it.</summary>
@@ -47,7 +45,7 @@ internal sealed class RepositoryEncryption : Check<IReadOnlyDictionary<int, bool
             .Where(one => server is not null && state.Backups.Value?.Repositories.Contains(one.Number) is true))
         {
             var host = RepositoryHost.Of(deployment, repository) ?? server!;
-            var own = await PgBackRestOnNode.ReadAsync(deployment, host, cancellation).ConfigureAwait(false);
+            var own = await deployment.SettingsOf(host, cancellation).PgBackRestAsync().ConfigureAwait(false);
             found[repository.Number] = own.Encrypts(deployment.PgBackRest.Stanza, repository.Number);
         }
 

@@ -95,7 +95,7 @@ internal sealed class ServiceCertificates : CertificateCheck
     private static async Task<CertificateReading[]> OfPostgresAsync(
         DeploymentSession deployment, DeploymentState state, INode node, CancellationToken stop)
     {
-        var settings = (await ServiceFiles.AskPostgresAsync(deployment, node, [SettingsQuery], stop)
+        var settings = (await deployment.Postgres.GetPairsAsync(node, [SettingsQuery], stop)
             .ConfigureAwait(false)).ToDictionary(row => row.Name, row => row.Value);
         var (own, _) = state.Topology.Patroni is null ? default : await DrException
             .TryAsync(() => PatroniLogins.ReadAsync(state.Topology, node, stop)).ConfigureAwait(false);
@@ -123,7 +123,7 @@ internal sealed class ServiceCertificates : CertificateCheck
         DeploymentSession deployment, DeploymentState state, INode node, CancellationToken stop)
     {
         var pooler = state.Topology.Pooler!;
-        var (file, _, account) = await ServiceFiles.PoolerAsync(pooler, node, stop).ConfigureAwait(false);
+        var (file, _, account) = await deployment.SettingsOf(node, stop).PoolerAsync().ConfigureAwait(false);
         var serves = file["client_tls_sslmode"] is not (null or "disable");
         CertificateFile[] files =
         [
@@ -151,9 +151,7 @@ internal sealed class ServiceCertificates : CertificateCheck
         DeploymentSession deployment, DeploymentState state, INode node, CancellationToken stop)
     {
         var account = deployment.PgBackRest.UserOn(node.Definition);
-        var paths = await ServiceFiles.PathsAsync(state.Topology, node, stop).ConfigureAwait(false);
-        var sources = await PgBackRestSources.ReadAsync(node, paths.PgBackRestConfigFiles, account, stop)
-            .ConfigureAwait(false);
+        var sources = await deployment.SettingsOf(node, stop).PgBackRestWithSecretsAsync().ConfigureAwait(false);
         var options = ConfigurationText.Parse(sources.Whole ?? "").Options
             .Where(option => option.Section.Split(':')[0] == "global"
                 || option.Section.Split(':')[0] == deployment.PgBackRest.Stanza).ToList();
@@ -172,7 +170,7 @@ internal sealed class ServiceCertificates : CertificateCheck
     private static async Task<CertificateReading[]> OfZabbixAsync(
         DeploymentSession deployment, DeploymentState state, INode node, CancellationToken stop)
     {
-        var zabbix = await ServiceFiles.ZabbixAsync(state.Topology, node, stop).ConfigureAwait(false);
+        var zabbix = await new SettingsReader(state.Topology, node, stop).ZabbixAsync().ConfigureAwait(false);
         CertificateFile[] files =
         [
             new("database certificate", zabbix["DBTLSCertFile"], zabbix["DBTLSKeyFile"]),

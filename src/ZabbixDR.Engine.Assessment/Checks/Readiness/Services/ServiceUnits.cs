@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
@@ -76,7 +75,7 @@ internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
         async Task<string[]> TlsServerAsync(INode node)
         {
             var own = !MayServe(node) ? null : await DrException
-                .UnlessAbsentAsync(() => PgBackRestOnNode.ReadAsync(context.Deployment, node, cancellation))
+                .UnlessAbsentAsync(context.Deployment.SettingsOf(node, cancellation).PgBackRestAsync)
                 .ConfigureAwait(false);
             return own?.Text.Options.Any(option => option.Name == "tls-server-auth") is true
                 && await TlsServerUnits.FindAsync(node, cancellation).ConfigureAwait(false) is { } unit

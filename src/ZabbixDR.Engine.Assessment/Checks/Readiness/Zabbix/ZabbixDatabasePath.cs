@@ -178,7 +178,7 @@ internal sealed class ZabbixDatabasePath : Check<NodeFact<DatabasePath>[]>
         var path = new DatabasePath([], []);
         try
         {
-            var zabbix = await ServiceFiles.ZabbixAsync(state.Topology, node, cancellation)
+            var zabbix = await new SettingsReader(state.Topology, node, cancellation).ZabbixAsync()
                 .ConfigureAwait(false);
             var hosts = await DatabaseHosts.ReadAsync(deployment, state, node, zabbix, cancellation)
                 .ConfigureAwait(false);
@@ -192,7 +192,7 @@ internal sealed class ZabbixDatabasePath : Check<NodeFact<DatabasePath>[]>
                 .ConfigureAwait(false);
             return path with { Logins = logins };
         }
-        catch (DrException failure) when (ServiceFiles.IsForbidden(state.Topology, failure))
+        catch (DrException failure) when (SettingsReader.IsForbidden(state.Topology, failure))
         {
             return path with { IsForbidden = true };
         }

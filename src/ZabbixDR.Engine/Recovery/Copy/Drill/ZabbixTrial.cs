@@ -1,6 +1,4 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
-using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Copy.Drill;
@@ -41,12 +39,9 @@ internal sealed partial record ZabbixTrial(string Program, ZabbixStartup? Produc
         (ZabbixStartup? Found, DrException? Failure) read = default;
         foreach (var node in deployment.Nodes.With(NodeRole.ZabbixServer).TakeWhile(_ => read.Found is null))
         {
-            read = await DrException.TryAsync(async () =>
-            {
-                var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-                var source = new SettingsSource(node, new NodePaths(deployment.Topology, platform), null, cancellation);
-                return (await source.ZabbixAsync().ConfigureAwait(false))?.Startup;
-            }).ConfigureAwait(false);
+            var settings = deployment.SettingsOf(node, cancellation);
+            read = await DrException.TryAsync(
+                async () => (await settings.FindZabbixAsync().ConfigureAwait(false))?.Startup).ConfigureAwait(false);
         }
 
         var installed = read.Found?.Unit.Command

@@ -162,7 +162,7 @@ internal sealed record MakeSeed : NodeStep
     private async Task<Secret> PatroniPasswordAsync(CancellationToken cancellation)
     {
         var node = Deployment.Nodes.Get(First);
-        var patroni = await PatroniOnNode.ReadAsync(Deployment.Topology, node, cancellation).ConfigureAwait(false);
+        var patroni = await Deployment.SettingsOf(node, cancellation).PatroniAsync().ConfigureAwait(false);
         return patroni?.EtcdPassword() ?? throw EtcdFreshErrors.PatroniPasswordMissing(node.Name, PatroniFile);
     }
 

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using ZabbixDR.Engine.Configuration.Addresses;
 using ZabbixDR.Engine.Configuration.Archive;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
@@ -148,8 +147,8 @@ internal static class MovedAddresses
             return null;
         }
 
-        var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false));
-        var zabbix = await new SettingsSource(node, paths, files, cancellation).ZabbixAsync().ConfigureAwait(false);
+        var zabbix = await new SettingsReader(topology, node, cancellation, files).FindZabbixAsync()
+            .ConfigureAwait(false);
         return Uri.TryCreate($"tcp://{zabbix?.Startup[setting]}", UriKind.Absolute, out var url) ? url.IdnHost : null;
     }
 

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.PgBackRest.Config;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
@@ -104,12 +103,10 @@ internal sealed record GuardKeptBackups : NodeStep
 
     private string User => Deployment.PgBackRest.UserOn(Seen.Definition);
 
-    // Read as pgBackRest's user: through a planted link, root would copy a file that this user may not read.
     private async Task<IReadOnlyList<(string Path, string Text)>> FindEditsAsync(CancellationToken cancellation)
     {
-        var platform = await NodePlatform.ReadAsync(Seen, cancellation).ConfigureAwait(false);
-        var files = new NodePaths(Deployment.Topology, platform).PgBackRestConfigFiles;
-        var sources = await PgBackRestSources.ReadAsync(Seen, files, User, cancellation).ConfigureAwait(false);
+        var sources = await Deployment.SettingsOf(Seen, cancellation).PgBackRestWithSecretsAsync()
+            .ConfigureAwait(false);
         var outgrown = await RestoredRetention
             .FindOutgrownAsync(Deployment, Seen, Unproven ?? [], Floors ?? [], cancellation).ConfigureAwait(false);
         var floors = Repositories.Concat(outgrown).Select(RetentionFloor.OfAllSets).Concat(Floors ?? []);

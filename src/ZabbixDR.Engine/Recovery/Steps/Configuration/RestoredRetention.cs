@@ -1,6 +1,4 @@
-using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Keeping;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 
@@ -33,17 +31,10 @@ internal sealed record RestoredRetention(IReadOnlyList<RetentionFloor> Floors, I
         }
 
         var restored = new RestoredFiles(deployment.Configuration, archived, node);
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var files = new NodePaths(deployment.Topology, platform).PgBackRestConfigFiles;
-        var sources = await PgBackRestSources.ReadAsync(
-            files,
-            path => restored.ReadAsync(path, cancellation),
-            files[0] == PgBackRestSources.DefaultFile ? ListAsync : null).ConfigureAwait(false);
+        var sources = await deployment.SettingsOf(node, cancellation, restored).PgBackRestWithSecretsAsync()
+            .ConfigureAwait(false);
         var (present, _) = await RetentionGuard.ReadAsync(deployment, cancellation).ConfigureAwait(false);
         return Of(deployment.Topology, node.Definition, sources, present);
-
-        async Task<IReadOnlyList<string>> ListAsync() =>
-            await restored.ListAsync(PgBackRestSources.Folder, cancellation).ConfigureAwait(false) ?? [];
     }
 
     /// <summary>
@@ -56,7 +47,7 @@ internal sealed record RestoredRetention(IReadOnlyList<RetentionFloor> Floors, I
         var outgrown = new List<int>();
         foreach (var number in repositories)
         {
-            var (own, _) = await DrException.TryAsync(() => PgBackRestOnNode.ReadAsync(deployment, node, cancellation))
+            var (own, _) = await DrException.TryAsync(deployment.SettingsOf(node, cancellation).PgBackRestAsync)
                 .ConfigureAwait(false);
             var limits = Retention.Commands.Where(_ => own is not null)
                 .Select(command => Retention.In(own!.Text, deployment.PgBackRest.Stanza, number, command))

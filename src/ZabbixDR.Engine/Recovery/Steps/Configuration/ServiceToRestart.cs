@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Configuration.Paths;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
@@ -55,9 +54,8 @@ internal sealed partial record ServiceToRestart(string Unit, ServiceKind Kind)
     public static async Task<IReadOnlyList<ServiceToRestart>> FindAsync(
         DeploymentSession deployment, INode node, IReadOnlyList<string> paths, CancellationToken cancellation)
     {
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var names = new NodePaths(deployment.Topology, platform);
-        var units = Of(node.Definition, deployment.Topology, platform, paths);
+        var names = await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
+        var units = Of(node.Definition, deployment.Topology, names.Layout, paths);
         if (units.Count == 0)
         {
             return [];
@@ -79,7 +77,7 @@ internal sealed partial record ServiceToRestart(string Unit, ServiceKind Kind)
             }
 
             return unit == UnitName(names.DatabaseUnit)
-                ? KindOfDatabase(deployment.Topology, platform, paths)
+                ? KindOfDatabase(deployment.Topology, names.Layout, paths)
                 : ServiceKind.Other;
         }
     }

@@ -1,6 +1,5 @@
 using System.Threading.Channels;
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Copy.Space;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -174,8 +173,8 @@ internal sealed class CarryHistory(
         try
         {
             await SchemaMismatch.RequireNoUpgradeAsync(deployment, host, cancellation).ConfigureAwait(false);
-            var platform = await NodePlatform.ReadAsync(host, cancellation).ConfigureAwait(false);
-            var unit = new NodePaths(deployment.Topology, platform).ZabbixServerUnit;
+            var paths = await deployment.SettingsOf(host, cancellation).PathsAsync().ConfigureAwait(false);
+            var unit = paths.ZabbixServerUnit;
             var restart = new ChangingCommand("systemctl", "restart", unit) { User = "root", TimeLimit = s_restart };
             var changed = await change(host, cancellation).ConfigureAwait(false);
             await changed.RunAsync(restart, cancellation).ConfigureAwait(false);

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Runs.Leftovers;
 
@@ -74,7 +73,7 @@ internal static class EmptyInstance
     // The package's instance has the default port and socket, which need not be those of the lost server.
     private static async Task<PostgresSettings> AsStartedAsync(DrTopology topology, INode node, CancellationToken stop)
     {
-        var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, stop).ConfigureAwait(false));
+        var paths = await new SettingsReader(topology, node, stop).PathsAsync().ConfigureAwait(false);
         var postgres = topology.Postgres!;
         var text = await NodeFiles
             .ReadTextAsync(node, $"{paths.PostgresDataDirectory}/postmaster.pid", stop, postgres.User)

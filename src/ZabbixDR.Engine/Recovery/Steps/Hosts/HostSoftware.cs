@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Configuration.Packages;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Nodes.Units;
-using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery.Acceptance;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 
@@ -38,7 +37,7 @@ internal static partial class HostSoftware
         List<HostNeed> needs =
         [
             .. await ProgramsOfAsync(host.Node, vital, files, cancellation).ConfigureAwait(false),
-            .. await OfServerAsync(host, old, files, cancellation).ConfigureAwait(false),
+            .. await OfServerAsync(deployment, host, old, files, cancellation).ConfigureAwait(false),
             .. (host.Node.Definition.Roles.Contains(NodeRole.Postgres) ? libraries ?? [] : [])
                 .Select(name => new HostNeed(HostNeed.Library, name, IsRequired: true)),
             .. units.Services.Where(unit => !OldUnits.IsWritten(old, unit))
@@ -194,7 +193,8 @@ internal static partial class HostSoftware
     }
 
     private static async Task<IEnumerable<HostNeed>> OfServerAsync(
-        NewHost host, ManifestNode? old, RestoredFiles files, CancellationToken cancellation)
+        DeploymentSession deployment, NewHost host, ManifestNode? old, RestoredFiles files,
+        CancellationToken cancellation)
     {
         if (!host.Node.Definition.Roles.Contains(NodeRole.Postgres))
         {
@@ -202,9 +202,8 @@ internal static partial class HostSoftware
         }
 
         // The comparison of the settings reports a file that cannot be read.
-        var source = new SettingsSource(host.Node, host.Paths, files, cancellation);
-        var (patroni, _) = await DrException
-            .TryAsync(async () => (await source.PatroniAsync().ConfigureAwait(false)).Found).ConfigureAwait(false);
+        var source = deployment.SettingsOf(host.Node, cancellation, files);
+        var (patroni, _) = await DrException.TryAsync(source.PatroniAsync).ConfigureAwait(false);
         string?[] programs = [host.Paths.PostgresBinDirectory, Folder("bin_dir")];
 
         // An archive that followed no references has Patroni's file, and not the folder that it names.

@@ -12,7 +12,6 @@ using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs.Waits;
-using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 
@@ -91,7 +90,7 @@ internal sealed record HostToRebuild(INode Node)
             : null;
         var reports = database?.Zabbix ?? [];
         var hasZabbix = roles.Contains(NodeRole.ZabbixServer)
-            && !await RunsZabbixAsync(host, reports, cancellation).ConfigureAwait(false);
+            && !await RunsZabbixAsync(deployment, host, reports, cancellation).ConfigureAwait(false);
         List<string> lost = [.. host.Services.Intersect(host.LostServices)];
         if (host.Units.Count > 0 && !hasMember && server is null && !hasZabbix)
         {
@@ -120,7 +119,8 @@ internal sealed record HostToRebuild(INode Node)
             HasOldData = hasOldData,
             ZabbixUnit = hasZabbix ? host.Paths.ZabbixServerUnit : null,
             Zabbix = hasZabbix
-                ? await FindZabbixAsync(source, host, reports, cancellation).ConfigureAwait(false)
+                ? await FindZabbixAsync(deployment.SettingsOf(node, cancellation, source), node, reports)
+                    .ConfigureAwait(false)
                 : null,
             OwnUnits = host.OwnUnits,
             LostServices = lost,
@@ -265,25 +265,20 @@ internal sealed record HostToRebuild(INode Node)
 
     // The package may have started the server with its own configuration. It then runs, but reports to no database.
     private static async Task<bool> RunsZabbixAsync(
-        NewHost host, IEnumerable<ZabbixHaNode> reports, CancellationToken cancellation)
+        DeploymentSession deployment, NewHost host, IEnumerable<ZabbixHaNode> reports, CancellationToken cancellation)
     {
         var report = await UnitReport.ReadAsync(host.Node, host.Paths.ZabbixServerUnit, cancellation)
             .ConfigureAwait(false);
-        var file = await ZabbixServerFile.ReadAsync(host.Node, host.Paths.ZabbixServerConfigFile, cancellation)
-            .ConfigureAwait(false);
+        var file = await deployment.SettingsOf(host.Node, cancellation).ZabbixFileAsync().ConfigureAwait(false);
         var name = file?.HaName ?? "";
         return report.IsUp && reports.Any(server => server.Name == name && WaitForZabbix.IsRunning(server));
     }
 
     private static async Task<StartedZabbix> FindZabbixAsync(
-        RestoredFiles source, NewHost host, IEnumerable<ZabbixHaNode> reports, CancellationToken cancellation)
+        SettingsReader archived, INode node, IEnumerable<ZabbixHaNode> reports)
     {
-        var file = await ZabbixServerFile.ReadAsync(
-            host.Paths.ZabbixServerConfigFile,
-            path => source.ReadAsync(path, cancellation),
-            folder => source.ListAsync(folder, cancellation)).ConfigureAwait(false);
-        var name = file?.HaName ?? "";
+        var name = (await archived.ZabbixFileAsync().ConfigureAwait(false))?.HaName ?? "";
         var before = reports.FirstOrDefault(server => server.Name == name);
-        return new StartedZabbix(host.Node.Name, name, before?.LastAccess ?? default);
+        return new StartedZabbix(node.Name, name, before?.LastAccess ?? default);
     }
 }

@@ -103,8 +103,7 @@ internal sealed record NewHost(INode Node, NodePaths Paths, IReadOnlyList<string
         DeploymentSession deployment, INode node, CancellationToken cancellation)
     {
         await NodeIdentity.ProveAsync(node, cancellation).ConfigureAwait(false);
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var paths = new NodePaths(deployment.Topology, platform);
+        var paths = await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
         if (!node.Definition.Roles.Contains(NodeRole.Postgres))
         {
             return new NewHost(node, paths, []);

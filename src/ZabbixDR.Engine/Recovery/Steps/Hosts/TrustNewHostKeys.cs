@@ -59,7 +59,7 @@ internal sealed record TrustNewHostKeys : RunStep
 
     private async Task<List<string>> VisitAsync(INode node, bool replace, CancellationToken cancellation)
     {
-        var text = (await PgBackRestOnNode.ReadAsync(Deployment, node, cancellation).ConfigureAwait(false)).Text;
+        var text = (await Deployment.SettingsOf(node, cancellation).PgBackRestAsync().ConfigureAwait(false)).Text;
         var (user, unknown) = (Deployment.PgBackRest.UserOn(node.Definition), new List<string>());
         var options = ServerEntry.In(text, Deployment.PgBackRest.Stanza).Select(one => $"pg{one.Number}-host")
             .Concat(Deployment.Topology.PgBackRest!.Repositories.Select(one => $"repo{one.Number}-host"));

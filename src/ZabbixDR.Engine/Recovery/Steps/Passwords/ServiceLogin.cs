@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Nodes.Secrets;
-using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Passwords;
@@ -31,7 +30,7 @@ internal sealed record ServiceLogin(string Source, string Role, Secret? Password
     public static async Task<ServiceLogin[]> OfZabbixAsync(
         DrTopology topology, INode node, INode server, CancellationToken stop)
     {
-        var zabbix = await ServiceFiles.ZabbixAsync(topology, node, stop).ConfigureAwait(false);
+        var zabbix = await new SettingsReader(topology, node, stop).ZabbixAsync().ConfigureAwait(false);
         if (zabbix.UsesVault)
         {
             throw PasswordInVault(node);
@@ -39,8 +38,8 @@ internal sealed record ServiceLogin(string Source, string Role, Secret? Password
 
         var password = SecretOf(zabbix["DBPassword"] ?? zabbix.Unit.Variables.GetValueOrDefault("PGPASSWORD"));
         var own = new ServiceLogin($"Zabbix on {node.Name}", zabbix.DatabaseUser, password, IsRequired: true);
-        return topology.Pooler is { } pooler && zabbix.Databases.Any(used => used.Port != topology.Postgres!.Port)
-            ? await own.ThroughAsync(pooler, server, zabbix, stop).ConfigureAwait(false)
+        return topology.Pooler is not null && zabbix.Databases.Any(used => used.Port != topology.Postgres!.Port)
+            ? await own.ThroughAsync(topology, server, zabbix, stop).ConfigureAwait(false)
             : [own];
     }
 
@@ -50,9 +49,9 @@ internal sealed record ServiceLogin(string Source, string Role, Secret? Password
 
     // An entry of [databases] may have a user and a password of its own. PostgreSQL then never sees those of Zabbix.
     private async Task<ServiceLogin[]> ThroughAsync(
-        PoolerSettings pooler, INode node, ZabbixStartup zabbix, CancellationToken stop)
+        DrTopology topology, INode node, ZabbixStartup zabbix, CancellationToken stop)
     {
-        var (file, unit, _) = await ServiceFiles.PoolerAsync(pooler, node, stop).ConfigureAwait(false);
+        var (file, unit, _) = await new SettingsReader(topology, node, stop).PoolerAsync().ConfigureAwait(false);
         var users = file["auth_file"] is ['/', ..] path
             ? await NodeFiles.ReadTextAsync(node, path, stop, unit.User).ConfigureAwait(false) ?? ""
             : "";

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Etcdserverpb;
 using Google.Protobuf;
 using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Config;
 
@@ -41,8 +40,7 @@ internal sealed record ConfigurationToKeep(string Source, string Json)
             return live;
         }
 
-        var platform = await NodePlatform.ReadAsync(first, cancellation).ConfigureAwait(false);
-        var paths = new Topology.NodePaths(deployment.Topology, platform);
+        var paths = await deployment.SettingsOf(first, cancellation).PathsAsync().ConfigureAwait(false);
         var file = $"{paths.PostgresDataDirectory}/patroni.dynamic.json";
 
         // Read as the owner of the data directory: the owner may have replaced the file by a link to somebody else's.

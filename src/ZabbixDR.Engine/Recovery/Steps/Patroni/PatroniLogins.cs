@@ -64,8 +64,7 @@ internal sealed class PatroniLogins(
         }
 
         await route.DisposeAsync().ConfigureAwait(false);
-        var layout = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var unit = new Topology.NodePaths(deployment.Topology, layout).PatroniUnit;
+        var unit = (await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false)).PatroniUnit;
         Warn($"Restarting {unit}, and PostgreSQL with it.");
         var restart = new ChangingCommand("systemctl", "restart", unit)
         {

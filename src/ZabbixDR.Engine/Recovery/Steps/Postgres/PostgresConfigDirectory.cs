@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Patroni.Config;
-
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 /// <summary>The folder of postgresql.conf: a single server's, or Patroni's config_dir.</summary>
@@ -12,9 +9,9 @@ internal static class PostgresConfigDirectory
     /// </summary>
     public static async Task<string?> FindAsync(DrTopology topology, INode node, CancellationToken cancellation)
     {
-        var patroni = await DrException.UnlessAbsentAsync(() => PatroniOnNode.ReadAsync(topology, node, cancellation))
-            .ConfigureAwait(false);
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        return patroni?.Text("postgresql", "config_dir") ?? topology.Layout().ConfigDirectory(platform);
+        var settings = new SettingsReader(topology, node, cancellation);
+        var patroni = await DrException.UnlessAbsentAsync(settings.PatroniAsync).ConfigureAwait(false);
+        var paths = await settings.PathsAsync().ConfigureAwait(false);
+        return patroni?.Text("postgresql", "config_dir") ?? paths.PostgresConfigDirectory;
     }
 }

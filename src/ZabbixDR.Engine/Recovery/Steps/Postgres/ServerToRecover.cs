@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.PgBackRest.Restore;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
@@ -87,8 +86,8 @@ internal sealed record ServerToRecover(
     public static async Task<ServerToRecover> LookAsync(
         DeploymentSession deployment, INode node, string run, CancellationToken cancellation)
     {
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var data = new Topology.NodePaths(deployment.Topology, platform).PostgresDataDirectory!;
+        var paths = await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
+        var data = paths.PostgresDataDirectory!;
         var state = await ServerState.ReadAsync(deployment.Postgres, node, data, cancellation).ConfigureAwait(false);
         return await ReadPathsAsync(deployment, node, state, run, cancellation).ConfigureAwait(false);
     }
@@ -103,8 +102,7 @@ internal sealed record ServerToRecover(
             throw why;
         }
 
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var paths = new Topology.NodePaths(deployment.Topology, platform);
+        var paths = await deployment.SettingsOf(node, cancellation).PathsAsync().ConfigureAwait(false);
         var (data, bin) = (paths.PostgresDataDirectory!, paths.PostgresBinDirectory!);
         var user = deployment.Topology.Postgres!.User;
         var real = await FollowAsync(node, data, user, cancellation).ConfigureAwait(false);

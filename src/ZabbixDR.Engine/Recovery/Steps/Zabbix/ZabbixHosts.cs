@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Zabbix;
@@ -17,12 +16,8 @@ internal sealed class ZabbixHosts(DeploymentSession deployment, ILookup<string?,
         })).ConfigureAwait(false);
         return new ZabbixHosts(deployment, named.ToLookup(pair => pair.Name, pair => pair.Host));
 
-        async Task<string?> NameOnAsync(INode host)
-        {
-            var layout = await NodePlatform.ReadAsync(host, cancellation).ConfigureAwait(false);
-            var path = new NodePaths(deployment.Topology, layout).ZabbixServerConfigFile;
-            return (await ZabbixServerFile.ReadAsync(host, path, cancellation).ConfigureAwait(false))?.HaName;
-        }
+        async Task<string?> NameOnAsync(INode host) =>
+            (await deployment.SettingsOf(host, cancellation).ZabbixFileAsync().ConfigureAwait(false))?.HaName;
     }
 
     /// <summary>The node of a server; null if the topology has none.</summary>

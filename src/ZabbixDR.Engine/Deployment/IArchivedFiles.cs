@@ -1,4 +1,4 @@
-namespace ZabbixDR.Engine.Observation.Drift;
+namespace ZabbixDR.Engine.Deployment;
 
 /// <summary>The files that a host will have once an archive is restored on it.</summary>
 internal interface IArchivedFiles
