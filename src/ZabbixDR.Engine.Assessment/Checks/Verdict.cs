@@ -51,7 +51,7 @@ internal static class Verdict
     }
 
     /// <summary>A diagnosis has found no fault.</summary>
-    public static DrCheck Fine(string finding) => Of(CheckStatus.Pass, null, finding) with { Id = "ok" };
+    public static DrCheck Fine(string id, string finding) => Of(CheckStatus.Pass, null, finding) with { Id = id };
 
     /// <summary>A diagnosis has found a fault.</summary>
     /// <param name="id">The second part of the id.</param>

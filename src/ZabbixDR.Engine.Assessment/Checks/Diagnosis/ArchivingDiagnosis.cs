@@ -77,7 +77,7 @@ internal sealed class ArchivingDiagnosis : ICheck
             ?? await CheckFailureAsync(probe, context, fault, cancellation).ConfigureAwait(false)
             ?? await CheckFlowAsync(probe, context, archiver, cancellation).ConfigureAwait(false)
             ?? Verdict.Fine(
-                $"{archiver.LastArchivedWal} was archived at {archiver.LastArchivedTime:u}, no failure since");
+                "ok", $"{archiver.LastArchivedWal} was archived at {archiver.LastArchivedTime:u}, no failure since");
     }
 
     private static DrCheck? CheckMode(LayoutAdvice advice, ArchiverFault? fault, IReadOnlyList<PgSettingOrigin> origins)

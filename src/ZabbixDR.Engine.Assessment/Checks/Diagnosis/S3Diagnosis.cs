@@ -88,7 +88,7 @@ internal sealed class S3Diagnosis : ICheck
 
         return (drift, fault) switch
         {
-            (null, null) => [Verdict.Fine($"the node's keys give access to the bucket {store.Bucket}")],
+            (null, null) => [Verdict.Fine("ok", $"the node's keys give access to the bucket {store.Bucket}")],
             ({ } one, null) => [one],
             (null, { } one) => [one],
             var (first, second) => [first, second with { CausedBy = probe.Complete(first).Id }],

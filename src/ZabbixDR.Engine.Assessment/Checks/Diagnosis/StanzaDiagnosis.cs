@@ -84,7 +84,7 @@ internal sealed class StanzaDiagnosis : ICheck
                 ?? await CheckAcceptedAsync(probe, deployment, configuration, cancellation).ConfigureAwait(false)
                 ?? await CheckServerAsync(probe, deployment, configuration, cancellation).ConfigureAwait(false)
                 ?? await CheckStandbyAsync(probe, context, configuration, cancellation).ConfigureAwait(false)
-                ?? Verdict.Fine($"{configuration.Path} matches the running server");
+                ?? Verdict.Fine("ok", $"{configuration.Path} matches the running server");
         }
         catch (DrException failure)
         {
@@ -234,7 +234,7 @@ internal sealed class StanzaDiagnosis : ICheck
         }
 
         return Verdict.Fine(
-            $"the stanza {deployment.PgBackRest.Stanza} is in every repository and matches the database");
+            "ok", $"the stanza {deployment.PgBackRest.Stanza} is in every repository and matches the database");
     }
 
     private static string IdOf(DrException failure) => (failure.Id, failure.Kind) switch

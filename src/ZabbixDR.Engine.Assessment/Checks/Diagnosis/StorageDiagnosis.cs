@@ -79,7 +79,7 @@ internal sealed class StorageDiagnosis : ICheck
                 ?? await CheckPermissionsAsync(probe, access, repository, user, cancellation).ConfigureAwait(false)
                 ?? await CheckOwnersAsync(probe, access, repository, user, cancellation).ConfigureAwait(false)
                 ?? await CheckRoomAsync(probe, repository.Path, user, cancellation).ConfigureAwait(false)
-                ?? Verdict.Fine($"{user} can write to {repository.Path}, and it has free space");
+                ?? Verdict.Fine("ok", $"{user} can write to {repository.Path}, and it has free space");
         }
         catch (DrException failure) when (NodeErrors.IsCommandTimedOut(failure))
         {
