@@ -178,7 +178,7 @@ public sealed class LockTests(EngineLabFixture fixture) : IAsyncLifetime
 
     private static Task<RunNodes> ReachAsync(DeploymentSession session, Told told) =>
         RunNodes.ReachAsync(
-            session, ChangePermit.AfterConsent("a test"), new HashSet<string>(), told, CancellationToken.None);
+            session, session.Nodes.All, ChangePermit.AfterConsent("a test"), new HashSet<string>(), told, default);
 
     // Who does not see a host finds nothing at its port.
     private DeploymentSession Open(Func<string, bool> sees)

@@ -15,19 +15,15 @@ internal sealed class BoltFile : IDisposable
     private const int BucketHeaderSize = 16;
     private const int OverflowAt = 12;
 
-    private BoltFile(BoltWindow window, long length, BoltMeta meta, bool hasBothMetas)
+    private BoltFile(BoltWindow window, BoltMeta meta, bool hasBothMetas)
     {
         Window = window;
-        Length = length;
         Meta = meta;
         HasBothMetas = hasBothMetas;
     }
 
     /// <summary>The part of the file that is in memory.</summary>
     public BoltWindow Window { get; }
-
-    /// <summary>The maximum size of the database in the file.</summary>
-    public long Length { get; }
 
     /// <summary>The newer one of the valid meta pages.</summary>
     public BoltMeta Meta { get; }
@@ -46,7 +42,6 @@ internal sealed class BoltFile : IDisposable
         var (meta, other) = BoltMeta.Read(head.AsSpan(0, read));
         return new BoltFile(
             new BoltWindow(file, length),
-            length,
             meta ?? throw new InvalidDataException("it is not a bbolt database: both of its meta pages are damaged"),
             other is not null);
     }

@@ -31,8 +31,6 @@ internal sealed class PatroniPatch
     public IReadOnlyList<string> Lines =>
         [.. _changes.Select(change => $"{change.Key}: {change.Before ?? Nothing} → {change.After ?? Nothing}")];
 
-    public IReadOnlyList<PgSettingChange> Changes => _changes;
-
     /// <summary>Compares two configurations.</summary>
     public static PatroniPatch Between(JsonObject current, JsonObject desired) => new(current, desired);
 

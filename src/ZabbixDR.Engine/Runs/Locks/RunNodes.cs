@@ -48,17 +48,12 @@ internal sealed class RunNodes : IRunLock
     private IEnumerable<IChangingNode> Hosts =>
         _nodes.Values.DistinctBy(node => (node.Definition.Address, node.Definition.SshPort));
 
-    /// <summary>Connects to all nodes, and verifies their identity.</summary>
+    /// <summary>Connects to nodes, and verifies their identity.</summary>
+    /// <param name="tried">The nodes to connect to. The others count as nodes that do not answer.</param>
     /// <param name="permit">The user's confirmation of the run.</param>
     /// <param name="needed">The nodes that the plan works on. They must answer; other nodes may be missing.</param>
     /// <param name="messages">Receives a warning if the lock cannot exclude all other operators.</param>
     /// <exception cref="DrException">A needed node does not answer. Nothing was changed.</exception>
-    public static Task<RunNodes> ReachAsync(
-        DeploymentSession deployment, ChangePermit permit, IReadOnlySet<string> needed,
-        IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
-        ReachAsync(deployment, deployment.Nodes.All, permit, needed, messages, cancellation);
-
-    /// <summary>Connects to some nodes only. The others count as nodes that do not answer.</summary>
     public static async Task<RunNodes> ReachAsync(
         DeploymentSession deployment, IEnumerable<INode> tried, ChangePermit permit, IReadOnlySet<string> needed,
         IProgress<OperationMessage>? messages, CancellationToken cancellation)

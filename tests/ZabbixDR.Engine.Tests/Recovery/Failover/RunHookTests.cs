@@ -18,7 +18,8 @@ public sealed class RunHookTests
         var mark = Path.Combine(Path.GetTempPath(), Guid.NewGuid().ToString("N"));
         var world = new SimulatedDeployment(0);
         var nodes = await RunNodes.ReachAsync(
-            world.Session, ChangePermit.AfterConsent("a test"), new HashSet<string>(), null, CancellationToken.None);
+            world.Session, world.Session.Nodes.All, ChangePermit.AfterConsent("a test"), new HashSet<string>(), null,
+            default);
         var hook = RunHook.Notify(new HookSettings { Notify = $"touch {mark}" }, "A", "20261223T165827Z-eaec")!;
 
         var refused = await Assert.ThrowsAsync<DrException>(

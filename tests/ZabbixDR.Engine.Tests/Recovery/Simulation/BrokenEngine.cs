@@ -19,7 +19,8 @@ internal static class BrokenEngine
     {
         var (histories, _) = await KnownRuns.ReadAsync(session, cancellation);
         var history = histories.FirstOrDefault(one => one.Plan.Id == plan.Id) ?? RunHistory.Begin(plan);
-        var nodes = await RunNodes.ReachAsync(session, permit, new HashSet<string>(), null, cancellation);
+        var nodes = await RunNodes.ReachAsync(
+            session, session.Nodes.All, permit, new HashSet<string>(), null, cancellation);
         var journal = new BrokenJournal(
             new JournalCopies(nodes, session.Journals, history.Lines, null), session.Journals, breakage);
         IStepWork Work(DrPlanStep step)

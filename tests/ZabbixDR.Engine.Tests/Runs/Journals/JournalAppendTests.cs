@@ -49,7 +49,8 @@ public sealed class JournalAppendTests
     public async Task Only_new_lines_are_sent_unless_the_copy_has_another_length(string torn)
     {
         var (world, permit) = (new SimulatedDeployment(0), ChangePermit.AfterConsent("a test"));
-        var nodes = await RunNodes.ReachAsync(world.Session, permit, new HashSet<string>(), null, default);
+        var nodes = await RunNodes.ReachAsync(
+            world.Session, world.Session.Nodes.All, permit, new HashSet<string>(), null, default);
         await nodes.TakeAsync("run", null, default);
         var (journal, path) = (new JournalCopies(nodes, world.Here, [], null), $"{RunJournals.NodeFolder}/run.jsonl");
         var first = new JournalLine

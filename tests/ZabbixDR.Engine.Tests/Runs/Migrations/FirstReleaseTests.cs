@@ -116,7 +116,7 @@ public sealed class FirstReleaseTests
             Operator = "a@b",
         };
         var nodes = await RunNodes.ReachAsync(
-            world.Session, s_permit, new HashSet<string>(), null, CancellationToken.None);
+            world.Session, world.Session.Nodes.All, s_permit, new HashSet<string>(), null, default);
         await nodes.TakeAsync(next.Run, null, CancellationToken.None);
 
         await new JournalCopies(nodes, world.Here, lines, null).WriteAsync(next, null, CancellationToken.None);

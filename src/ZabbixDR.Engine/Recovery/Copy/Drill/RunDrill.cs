@@ -41,9 +41,6 @@ public sealed class RunDrill
     /// <summary>The node that runs the drill.</summary>
     public INode Node => _script.Place.Node;
 
-    /// <summary>The label of the backup set.</summary>
-    public string Set => _script.Path.Set.Label;
-
     /// <summary>The question before the drill.</summary>
     public UserQuestion Question => _script.Question;
 

@@ -52,13 +52,6 @@ internal static class ZabbixFindings
         static string Offset(ZabbixSurvey data) => data.TrapPosition?.GetValueOrDefault("snmp_lastsize") ?? "0";
     }
 
-    /// <summary>What the housekeeper keeps; null if it deletes nothing.</summary>
-    public static string? Housekeeping(ZabbixSurvey data)
-    {
-        var queue = data.Deletions > 0 ? $"; {Counted(data.Deletions, "deletion")} in its queue" : "";
-        return data.Periods is { } periods ? $"{string.Join(", ", periods)}{queue}" : null;
-    }
-
     /// <summary>The objects that only the first list has.</summary>
     public static IReadOnlyList<ZabbixObject> OnlyIn(
         IReadOnlyList<ZabbixObject>? one, IReadOnlyList<ZabbixObject>? other) =>

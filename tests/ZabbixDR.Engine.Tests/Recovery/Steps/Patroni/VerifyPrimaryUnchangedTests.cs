@@ -113,7 +113,8 @@ public sealed class VerifyPrimaryUnchangedTests
     {
         var world = new SimulatedDeployment(0);
         var nodes = await RunNodes.ReachAsync(
-            world.Session, ChangePermit.AfterConsent("a test"), new HashSet<string>(), null, CancellationToken.None);
+            world.Session, world.Session.Nodes.All, ChangePermit.AfterConsent("a test"), new HashSet<string>(), null,
+            default);
         PatroniToReplace[] patronis =
         [
             .. world.Session.Nodes.With(NodeRole.Postgres).Select(
