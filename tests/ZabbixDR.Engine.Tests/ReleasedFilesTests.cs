@@ -141,7 +141,7 @@ public sealed class ReleasedFilesTests
         string[] migrated =
         [
             "VerifyLastCommit", "DrPlan.inputs", "DrPlanStep.kind", "DrPlanStep.arguments", "JoinMember.settings",
-            "ForceNewCluster.settings",
+            "ForceNewCluster.settings", "RestoreBackupSet.set", "RestoreBackupSet.repository",
         ];
 
         Assert.All(released.ExceptBy(migrated, entry => entry.Key), entry =>

@@ -17,6 +17,7 @@ internal static class Upgrade
         ("\"ForceNewCluster\"", AddSettingsToForceNewCluster),
         ("\"lastCommit\"", AddArchivedTimeline),
         ("\"VerifyLastCommit\"", ReplaceVerifyLastCommit),
+        ("\"RestoreBackupSet\"", AddSetToRestore),
     ];
 
     // Of two values for one key, a reviewer might read the first, and the module would use the last.
@@ -99,6 +100,18 @@ internal static class Upgrade
             step["saved"] = step.Remove("file", out var file)
                 ? AsOwner.FolderOf($"{file}")
                 : throw new JsonException($"step {step["id"]} has no file");
+        }
+    }
+
+    // Up to 1.3.0, only the command line of a restore had its set and its repository.
+    private static void AddSetToRestore(JsonObject line)
+    {
+        foreach (var step in Steps(line, "RestoreBackupSet").Where(step => !step.ContainsKey("set")))
+        {
+            var options = (step["command"] as JsonArray ?? []).Select(word => $"{word}".Split('=', 2))
+                .ToLookup(parts => parts[0], parts => parts[^1]);
+            step["set"] = options["--set"].FirstOrDefault() ?? throw new JsonException($"step {step["id"]} has no set");
+            step["repository"] = int.TryParse(options["--repo"].FirstOrDefault(), out var number) ? number : 1;
         }
     }
 

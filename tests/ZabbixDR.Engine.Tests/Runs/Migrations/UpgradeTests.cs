@@ -49,6 +49,18 @@ public sealed class UpgradeTests
     }
 
     [Theory]
+    [InlineData("0.1.0-918f5b42/journals/ClusterRestore", 1)]
+    [InlineData("1.2.0/finished/ClusterRestore-Immediate", 2)]
+    [InlineData("1.3.0/journals/PointInTime-WalVolume", 1)]
+    public void An_old_restore_gets_the_set_and_the_repository_of_its_command(string name, int repository)
+    {
+        var step = Run(name).Plan.Steps.OfType<RestoreBackupSet>().Single();
+
+        Assert.Equal(repository, step.Repository);
+        Assert.Contains($"--set={step.Set}", step.Command);
+    }
+
+    [Theory]
     [MemberData(nameof(ReleasedFilesTests.Files), "journals/*", MemberType = typeof(ReleasedFilesTests))]
     public void An_upgraded_journal_needs_no_further_upgrade(string file) => Assert.All(
         File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Released", file)).Select(Upgrade.Line),

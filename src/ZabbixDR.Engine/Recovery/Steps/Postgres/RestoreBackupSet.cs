@@ -30,6 +30,8 @@ internal sealed record RestoreBackupSet : UnitStep
 
     private static readonly string s_seed = NodeScript.Read("seed-copy.sh");
 
+    public required string Set { get; init; }
+    public required int Repository { get; init; }
     public required string Data { get; init; }
     public required string User { get; init; }
     public required string Mark { get; init; }
@@ -64,6 +66,8 @@ internal sealed record RestoreBackupSet : UnitStep
             // 2 MiB per second, as over a slow network to a busy server, and half an hour for the other work.
             TimeLimit = TimeSpan.FromMinutes(30) + TimeSpan.FromSeconds(set.DatabaseSize / (2 << 20)),
             Run = server.Run,
+            Set = set.Label,
+            Repository = set.Repository,
             Data = data,
             User = deployment.Topology.Postgres!.User,
             Mark = server.RestoredMark,
@@ -85,15 +89,10 @@ internal sealed record RestoreBackupSet : UnitStep
     public async Task<RepositoryDamage?> FindDamageAsync(
         DeploymentSession deployment, RecoverySearch search, DrException failure, CancellationToken cancellation)
     {
-        var failed = search with { Set = Option("set"), Repository = Number("repo") ?? 1 };
+        var failed = search with { Set = Set, Repository = Repository };
         return failure.Id == nameof(RestoreFailed) || failure.Cause is UnreadableSegment or DamagedData
             ? await RepositoryDamage.FindAsync(deployment, failed, failure, cancellation).ConfigureAwait(false)
             : null;
-
-        int? Number(string name) => int.TryParse(Option(name), CultureInfo.InvariantCulture, out var n) ? n : null;
-
-        string? Option(string name) =>
-            Command.Select(word => word.Split('=')).FirstOrDefault(parts => parts[0] == $"--{name}")?[^1];
     }
 
     public override IEnumerable<Prerequisite> Needs() => [.. base.Needs(), new ProgramNeeded(Node!, User, Command[0])];
