@@ -5,7 +5,7 @@ namespace ZabbixDR.Engine.Backups;
 
 /// <summary>
 /// Protects the intact sets. While the database is damaged, retention replaces sound sets with damaged ones,
-/// until no sound one is left for a recovery. The scheduled jobs have the same rules in backup-jobs.sh.
+/// until no sound one is left for a recovery. The scheduled jobs have the same rules in expiry-jobs.sh.
 /// </summary>
 internal static class KeepValidSets
 {

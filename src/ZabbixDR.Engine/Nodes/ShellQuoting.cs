@@ -14,6 +14,14 @@ public static class ShellQuoting
     /// <exception cref="ArgumentException">An argument contains a NUL, which is not possible in a vector.</exception>
     public static string Quote(IEnumerable<string> arguments) => string.Join(' ', arguments.Select(Quote));
 
+    /// <summary>A line for each variable that assigns its text.</summary>
+    internal static string Variables(params IEnumerable<(string Name, string Text)> variables) =>
+        string.Concat(variables.Select(one => $"{one.Name}={Quote(one.Text)}\n"));
+
+    /// <summary>A line for each function that defines it. Its command must be quoted already.</summary>
+    internal static string Functions(params IEnumerable<(string Name, string Command)> functions) =>
+        string.Concat(functions.Select(one => $"{one.Name}() {{ {one.Command}; }}\n"));
+
     private static string Quote(string argument)
     {
         if (argument.Contains('\0', StringComparison.Ordinal))

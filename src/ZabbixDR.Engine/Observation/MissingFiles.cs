@@ -15,6 +15,11 @@ internal static class MissingFiles
         $"missing_files_program={ShellQuoting.Quote([NodeScript.Read("missing-files.awk")])}\n"
         + NodeScript.Read("missing-files.sh");
 
+    /// <summary>The script that calls it with its own arguments, and with two commands for a shell.</summary>
+    public static string Script(string manifest, string catalog) =>
+        $"{ShellQuoting.Functions(("read_manifest", manifest), ("list_catalog", catalog))}{Function}\n"
+        + "missing_files \"$@\"";
+
     public static ObservingCommand ListCatalog(PostgresSettings postgres) =>
         new Psql(postgres, EmbeddedText.ReadAsLine("list-relation-files.sql")).ToObserving();
 
@@ -111,12 +116,9 @@ internal static class MissingFiles
         DeploymentSession deployment, INode primary, PgBackRestBackup set, bool isNew, CancellationToken cancellation)
     {
         var postgres = deployment.Topology.Postgres!;
-        string[] arguments =
-        [
-            $"{deployment.PgBackRest.On(primary).ReadManifest(set.Repository, set.Label)}",
-            $"{ListCatalog(postgres)}", isNew ? "1" : "0", postgres.Database,
-        ];
-        var command = new ObservingCommand("sh", ["-c", $"{Function}\nmissing_files \"$@\"", "sh", .. arguments])
+        var manifest = deployment.PgBackRest.On(primary).ReadManifest(set.Repository, set.Label);
+        var script = Script($"{manifest}", $"{ListCatalog(postgres)}");
+        var command = new ObservingCommand("sh", "-c", script, "sh", isNew ? "1" : "0", postgres.Database)
         {
             User = postgres.User,
             TimeLimit = PgBackRestClient.DefaultTimeLimit,

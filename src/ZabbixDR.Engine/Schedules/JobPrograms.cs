@@ -13,6 +13,18 @@ internal sealed class JobPrograms(DeploymentSession deployment)
     private const string Functions = ": @functions@";
     private const string Jobs = "    @jobs@) true ;;";
 
+    private static readonly string[] s_scripts =
+        ["common-jobs.sh", "backup-jobs.sh", "expiry-jobs.sh", "verify-jobs.sh"];
+
+    /// <summary>The shell functions of pgBackRest's jobs that are the same on each node.</summary>
+    public static string PgBackRestFunctions { get; } =
+        ShellQuoting.Variables(
+            ("missing_key", SetDamage.Key),
+            ("faults_program", NodeScript.Read("repository-faults.awk")),
+            ("segment_size_program", SegmentSizes.Script))
+        + string.Join('\n', [MissingFiles.Function, .. s_scripts.Select(name => NodeScript.Read(name))])
+        + $"\n{HistoryJobs.Functions}\n";
+
     /// <summary>The line that sets the PATH of all jobs.</summary>
     public static string SearchPath { get; } = EmbeddedText.Read("scheduled-jobs.sh").Split('\n')
         .First(line => line.StartsWith("PATH=", StringComparison.Ordinal));
@@ -40,9 +52,10 @@ internal sealed class JobPrograms(DeploymentSession deployment)
         var start = $"as_user {ShellQuoting.Quote(command)}";
 
         // A deployment that stays unhealthy must still be reported soon.
-        var wait = ShellQuoting.Quote(["wait_at_boot", "a healthy deployment", "600", $"{start} is-healthy"]);
-        var job = $"    {names})\n        {wait}\n        {start} \"$job\"\n        ;;";
-        yield return new HostFile(PathOn(host), Program("", job));
+        const string Wait = "wait_at_boot 'a healthy deployment' 600";
+        var job = $"    {names})\n        {Wait}\n        {start} \"$job\"\n        ;;";
+        var canBegin = ShellQuoting.Functions(("can_begin", $"{start} is-healthy"));
+        yield return new HostFile(PathOn(host), Program(canBegin, job));
         yield return new HostFile(script, run.In(EmbeddedText.Read("scheduled-jobs.ps1")));
     }
 
@@ -51,20 +64,19 @@ internal sealed class JobPrograms(DeploymentSession deployment)
         var files = deployment.Topology.PgBackRest!.ConfigFile is { } file
             ? [file]
             : PlatformLayout.Debian.PgBackRestConfigFiles;
-        var configuration = ShellQuoting.Quote([string.Join(' ', [.. files, $"{PgBackRestSources.Folder}/*.conf"])]);
-        var stanza = ShellQuoting.Quote([deployment.Topology.PgBackRest.Stanza]);
-        var database = ShellQuoting.Quote([deployment.Topology.Postgres!.Database]);
-        var functions = $"configuration={configuration} stanza={stanza} database={database}\n"
-            + $"faults_program={ShellQuoting.Quote([NodeScript.Read("repository-faults.awk")])}\n"
-            + $"{SegmentSizes.JobFunction}\n"
-            + $"missing_key={SetDamage.Key}\n{MissingFiles.Function}\n{NodeScript.Read("backup-jobs.sh")}\n"
-            + $"{HistoryJobs.Functions}\n";
-        if (RepositoryHost.ReachedBy(deployment.Topology, host.Node.Definition).Any(one => one.KeepsBackups))
-        {
-            functions += $"{KeepingJobs.Functions}\n";
-        }
 
-        var jobs = string.Join('\n', host.Jobs.Select(time => Job(host.Node, time.Job)));
+        // Repositories with a host first: these are not the primary's.
+        var repositories = RepositoryHost.ReachedBy(deployment.Topology, host.Node.Definition)
+            .OrderBy(repository => repository.Host is null).ToList();
+        var functions = PgBackRestFunctions
+            + (repositories.Exists(one => one.KeepsBackups) ? $"{KeepingJobs.Functions}\n" : "")
+            + ShellQuoting.Variables(
+                ("configuration", string.Join(' ', [.. files, $"{PgBackRestSources.Folder}/*.conf"])),
+                ("stanza", deployment.Topology.PgBackRest.Stanza),
+                ("database", deployment.Topology.Postgres!.Database))
+            + ShellQuoting.Functions(("can_begin", CanBegin(host.Node, repositories)))
+            + string.Concat(repositories.Select(repository => UseRepository(host.Node, repository)));
+        var jobs = string.Join('\n', host.Jobs.Select(time => Job(host.Node, repositories, time.Job)));
         return new HostFile(PathOn(host), Program(functions, jobs));
     }
 
@@ -76,13 +88,10 @@ internal sealed class JobPrograms(DeploymentSession deployment)
         .Replace(Functions, (AsOwner.UserFunction + functions).TrimEnd(), StringComparison.Ordinal)
         .Replace(Jobs, jobs, StringComparison.Ordinal);
 
-    private string Job(INode node, DrScheduledJob job)
+    private string Job(INode node, List<RepositorySettings> repositories, DrScheduledJob job)
     {
-        // Repositories with a host first: these are not the primary's.
-        var repositories = RepositoryHost.ReachedBy(deployment.Topology, node.Definition)
-            .OrderBy(repository => repository.Host is null).ToList();
-        var wait = ShellQuoting.Quote(["wait_at_boot", "PostgreSQL", "3600", CanBegin(node, repositories)]);
-        List<string> lines = [$"{wait} && take_turns", job == DrScheduledJob.Verify ? "no_recovery" : "hold_lock"];
+        List<string> lines =
+            ["wait_at_boot PostgreSQL 3600 && take_turns", job == DrScheduledJob.Verify ? "no_recovery" : "hold_lock"];
 
         // No other node takes the backup of a single server. If it is down, the job must fail instead of standing back.
         var takesTurns = deployment.Layout.HasPatroni;
@@ -95,12 +104,9 @@ internal sealed class JobPrograms(DeploymentSession deployment)
 
             // A recovery cannot write its record to a repository at the lost site. The others know better.
             var isFirst = repository == repositories.Find(one => one.Host is null);
-            lines.AddRange(repositories.SkipWhile(one => one != repository).Skip(1).Where(_ => isFirst).Select(
-                one => one.Mount is null ? InService(node, one) : $"{Mounted(one)} && {InService(node, one)}"));
-
-            var work = job == DrScheduledJob.Verify ? Verify(node, repository) : BackUp(node, repository, job);
-            work = $"{InService(node, repository)} && {work}";
-            lines.Add(repository.Mount is null ? work : $"{Mounted(repository)} && {work}");
+            var later = repositories.SkipWhile(one => one != repository).Skip(1);
+            lines.AddRange(later.Where(_ => isFirst).Select(Begin));
+            lines.Add($"{Begin(repository)} && {Work(node, repository.Number, job)}");
         }
 
         lines.Add("return \"$failed\"");
@@ -125,45 +131,52 @@ internal sealed class JobPrograms(DeploymentSession deployment)
             var (topology, postgres) = (deployment.Topology, deployment.Topology.Postgres!);
             var unit = topology.Patroni?.Unit ?? PlatformLayout.Debian.PatroniUnit;
             var psql = Psql.OnCluster(postgres, "SELECT pg_is_in_recovery()");
-            return ShellQuoting.Quote(["primary_only", unit, AsUser(psql.ToChanging())]);
+            return $"{ShellQuoting.Quote(["primary_only", unit])} {AsUser(psql.ToChanging())}";
         }
     }
 
-    private string InService(INode node, RepositorySettings repository)
-    {
-        var (commands, number) = (deployment.PgBackRest.On(node), repository.Number);
-        var history = repository.Host is null ? AsUser(HistoryJobs.ReadHistory(deployment.Topology.Postgres!)) : "";
-        var files = ShellQuoting.Quote(["as_user", commands.User, .. commands.OnFiles(number)]);
-        return ShellQuoting.Quote(["in_service", $"{number}", AsUser(commands.Info(number)), files, history]);
-    }
+    private static string Begin(RepositorySettings repository) =>
+        (repository.Mount is null ? "" : $"{Mounted(repository)} && ")
+        + $"use_repository_{repository.Number} && in_service";
 
-    private string BackUp(INode node, RepositorySettings repository, DrScheduledJob job)
+    private string Work(INode node, int repository, DrScheduledJob job)
     {
         var type = job == DrScheduledJob.FullBackup ? PgBackRestBackupType.Full : PgBackRestBackupType.Diff;
-        var request = new BackupRequest(type, repository.Number, BackupRequest.DefaultTimeLimit) { KeepsAll = true };
-        var plain = new ExpireRequest(null, repository.Number, ExpireRequest.DefaultTimeLimit);
-        var commands = deployment.PgBackRest.On(node);
-        var info = AsUser(commands.Info(repository.Number));
-        var limits = string.Join(' ', plain.Counting(repository).Retention?.Options(repository.Number) ?? []);
-        var dryRun = $"{AsUser(commands.TryExpire(plain))} $limits";
-        var annotate = AsUser(commands.Annotate(repository.Number));
-        var expire = repository.KeepsBackups
-            ? KeepingJobs.Expire(repository, info, dryRun, AsUser(commands.Expire(plain.Guarded())), annotate)
-            : $"keeps_nothing {repository.Number} && {AsUser(commands.Expire(plain))} $limits";
-        var manifest = AsUser(commands.ReadManifest(repository.Number, "@label@"));
-        var catalog = repository.Host is null ? AsUser(MissingFiles.ListCatalog(deployment.Topology.Postgres!)) : "";
-        var backup = AsUser(commands.Backup(request));
-        var keeping = repository.KeepsBackups ? $"{repository.Number}" : "";
-        return $"limits='{limits}' && "
-            + ShellQuoting.Quote(["back_up", backup, info, expire, dryRun, manifest, catalog, annotate, keeping]);
+        var request = new BackupRequest(type, repository, BackupRequest.DefaultTimeLimit) { KeepsAll = true };
+        return job == DrScheduledJob.Verify
+            ? $"verify {AsUser(deployment.PgBackRest.VerifyCommand(node, repository))}"
+            : $"back_up {AsUser(deployment.PgBackRest.On(node).Backup(request))}";
     }
 
-    private string Verify(INode node, RepositorySettings repository)
+    // The function that gives the scripts the variables and the commands of a repository.
+    private string UseRepository(INode node, RepositorySettings repository)
     {
+        const string Arguments = "\"$@\"";
         var (commands, number) = (deployment.PgBackRest.On(node), repository.Number);
-        var verify = AsUser(deployment.PgBackRest.VerifyCommand(node, number));
-        var files = ShellQuoting.Quote(["as_user", commands.User, .. commands.OnFiles(number)]);
-        return ShellQuoting.Quote(["verify", verify, AsUser(commands.Info(number)), files, $"{number}"]);
+        var (postgres, hasHost) = (deployment.Topology.Postgres!, repository.Host is not null);
+        var plain = new ExpireRequest(null, number, ExpireRequest.DefaultTimeLimit);
+        var expire = commands.Expire(repository.KeepsBackups ? plain.Guarded() : plain);
+        var (asUser, files) = (AsUser(commands.User), ShellQuoting.Quote(commands.OnFiles(number)));
+        var variables = ShellQuoting.Variables(
+            ("repository", $"{number}"),
+            ("has_host", hasHost ? "yes" : ""),
+            ("keeps_backups", repository.KeepsBackups ? "yes" : ""),
+            ("limits", string.Join(' ', plain.Counting(repository).Retention?.Options(number) ?? [])));
+        var functions = ShellQuoting.Functions(
+            ("read_info", AsUser(commands.Info(number))),
+            ("on_files", $"{asUser} {files} {Arguments}"),
+            ("run_annotate", $"{AsUser(commands.Annotate(number))} {Arguments}"),
+            ("try_expire", $"{AsUser(commands.TryExpire(plain))} {Arguments}"),
+            ("run_expire", $"{AsUser(expire)} {Arguments}"),
+            ("apply_retention", repository.KeepsBackups ? KeepingJobs.Expire(repository) : "expire_by_pgbackrest"),
+
+            // Root unpacks nothing.
+            ("segment_size", $"{asUser} sh -c \"$segment_size_program\" sh {Arguments} {files}"),
+
+            // A repository host cannot ask the server. It reads the log of the backup in place of the catalog.
+            ("ask_history", hasHost ? "false" : AsUser(HistoryJobs.ReadHistory(postgres))),
+            ("list_catalog", hasHost ? "cat \"$log\"" : AsUser(MissingFiles.ListCatalog(postgres))));
+        return $"use_repository_{number}() {{\n{variables}{functions}}}\n";
     }
 
     private static string Mounted(RepositorySettings repository) =>
@@ -174,5 +187,7 @@ internal sealed class JobPrograms(DeploymentSession deployment)
         ? $"nfs* {repository.Server}:{repository.Export?.TrimEnd('/')}*"
         : $"{RepositoryGuard.MountedTypeOf(repository) ?? "*"} *";
 
-    private static string AsUser(NodeCommand command) => $"as_user {ShellQuoting.Quote([command.User!])} {command}";
+    private static string AsUser(NodeCommand command) => $"{AsUser(command.User!)} {command}";
+
+    private static string AsUser(string user) => ShellQuoting.Quote(["as_user", user]);
 }

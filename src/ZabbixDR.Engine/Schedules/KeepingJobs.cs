@@ -9,10 +9,8 @@ internal static partial class KeepingJobs
     public static string Functions { get; } = $"expiry_program={ShellQuoting.Quote([NodeScript.Read("expiry.awk")])}\n"
         + NodeScript.Read("keeping-jobs.sh");
 
-    /// <summary>The call that expires a repository's sets. The other arguments are command lines.</summary>
-    public static string Expire(
-        RepositorySettings repository, string info, string dryRun, string expire, string annotate) =>
-        $"expire_unkept {RulesOf(repository)} {ShellQuoting.Quote([info, dryRun, expire, annotate])}";
+    /// <summary>The call that expires a repository's sets. The jobs of every release have it in this form.</summary>
+    public static string Expire(RepositorySettings repository) => $"expire_unkept {RulesOf(repository)}";
 
     /// <summary>The retention as one word, such as <c>repo=1,full=2,monthly=12</c>.</summary>
     public static string RulesOf(RepositorySettings repository) =>
@@ -29,8 +27,11 @@ internal static partial class KeepingJobs
             Title = $"cat {path}",
         };
         var program = (await node.RunAsync(read, cancellation).ConfigureAwait(false)).Output;
-        return program.Length == 0 ? null : [.. Rules().Matches(program).Select(match => match.Value).Distinct()];
+        return program.Length == 0 ? null : RulesIn(program);
     }
+
+    internal static IReadOnlyList<string> RulesIn(string program) =>
+        [.. Rules().Matches(program).Select(match => match.Value).Distinct()];
 
     [GeneratedRegex("(?<=expire_unkept )repo=[a-z0-9,=]+")]
     private static partial Regex Rules();

@@ -8,17 +8,16 @@ read_sets() (
     printf '%s\n' "$document" | grep -aoE '"([^"\\]|\\.)*"|[][{}:]|[^][{}:,"[:space:]]+' | awk "$@" "$program"
 )
 
-# Begins the work on a repository. Takes its number, and the commands for info, for its files and for the server's
-# history. A repository host cannot ask the server, and learns the history from the new backup.
+# Begins the work on a repository. A repository host cannot ask the server, and learns the history from the new backup.
 in_service() {
-    repository=$1 repository_files=$3 history=
-    [ -n "$4" ] || return 0
-    if ! history=$(eval "$4"); then
+    history=
+    [ -z "$has_host" ] || return 0
+    if ! history=$(ask_history); then
         failed=1
         echo "ERROR: PostgreSQL does not tell its timeline, so it is unknown whether this server is in service."
         return 1
     fi
-    compare_history "$(eval "$2")"
+    compare_history "$(read_info)"
 }
 
 # Takes the output of info, and sets record to what the next set must carry. Ends the job of a replaced server.
@@ -39,8 +38,8 @@ compare_history() {
 # before the fork may be archived late, and so may the last WAL of a former primary: it counts for ten minutes.
 # Takes the output of info, the recorded timeline and the server's own.
 is_left() {
-    listing=$(eval "$repository_files --recurse --output=json '--filter=^$3[.]history|/($2|$3)[0-9A-F]{16}-'" \
-        "repo-ls $(archive_of "$1")") || { echo "ERROR: the archive cannot be listed. Nothing was expired." && exit 1; }
+    listing=$(on_files --recurse --output=json "--filter=^${3}[.]history|/($2|$3)[0-9A-F]{16}-" \
+        repo-ls "$(archive_of "$1")") || { echo "ERROR: the archive cannot be listed. Nothing was expired." && exit 1; }
     printf '%s\n' "$listing" | tr '}' '\n' | awk -F '"time":' -v own="/$3" '
         { time = $2 + 0; segment = "at" substr($1, index($1, "/") + 9, 16) }
         /[.]history"/ || index($1, own) { now = time > now ? time : now }
@@ -62,26 +61,25 @@ archive_of() {
 }
 
 # Gives the new set the record. A recovery may have ended during the backup, so the histories are compared again.
-# Takes the output of info, and the command for annotate.
+# Takes the output of info.
 record_history() {
     newest=$(read_sets "$1" 'END { print field[sets, "label"], substr(field[sets, "archive.start"], 1, 8) }')
     if [ -z "$history" ]; then
-        history=$(echo "${newest#* }" &&
-            eval "$repository_files --ignore-missing repo-get $(archive_of "$1")/${newest#* }.history")
+        history=$(echo "${newest#* }" && on_files --ignore-missing repo-get "$(archive_of "$1")/${newest#* }.history")
         # With 1, pgBackRest says that the file is missing, as that of the first timeline always is.
         [ $? -le 1 ] || { echo "ERROR: the new backup's history cannot be read. Nothing was expired." && return 1; }
     fi
     compare_history "$1"
-    [ -z "$record" ] || eval "$2 --set=${newest% *} --annotation=zabbixdr-history=$record"
+    [ -z "$record" ] || run_annotate "--set=${newest% *}" "--annotation=zabbixdr-history=$record"
 }
 
-# Takes the output of info, and the command for a dry run of expire, which ends with $limits. Sets limits to the options
-# with which pgBackRest counts only the sets that take a place in the retention.
+# Takes the output of info. Sets limits to the options with which pgBackRest counts only the sets that take a place in
+# the retention.
 raise_limits() {
     uncounted=$(export options= && read_sets "$1" "$counted_program" -v record="$record")
     [ -n "$uncounted" ] || return 0
     echo "These sets are from a recovery, or outside the history in service, and do not count:$uncounted"
-    if ! report=$(eval "$2") || ! options=$(printf '%s\n' "$report" | grep 'expire command begin'); then
+    if ! report=$(dry_run) || ! options=$(printf '%s\n' "$report" | grep 'expire command begin'); then
         printf '%s\n' "$report" "ERROR: the retention cannot be read. Nothing was expired."
         return 1
     fi

@@ -18,27 +18,28 @@ DUE
 }
 
 # The command accepts page errors by an option that versions before 2.60 do not know, and warn about.
-run_expire() {
-    said=$(eval "$1")
+expire_quietly() {
+    said=$(run_expire "$@")
     result=$?
     printf '%s\n' "$said" | grep -v "invalid option 'checksum-page-error'"
     return "$result"
 }
 
-# Takes the rules, and the commands for info, the dry run, expire and annotate. A set can be protected while another one
-# is being removed, so the marks are read again before each step.
+# Takes the rules. A set can be protected while another one is being removed, so the marks are read again before each
+# step.
 expire_unkept() {
-    report=$(eval "$3") || { printf '%s\n' "$report" && return 1; }
+    report=$(dry_run) || { printf '%s\n' "$report" && return 1; }
     last_step=
     # Each removal applies the retention of WAL too, so it needs the raised one.
     wal_limit=$(printf '%s\n' "$limits" | grep -oE ' --repo[0-9]+-retention-archive=.*')
-    while steps=$(plan_expiry "$1" "$(date +%s)" "$report" "$(eval "$2")"); do
+    while steps=$(plan_expiry "$1" "$(date +%s)" "$report" "$(read_info)"); do
         step=$(printf '%s\n' "$steps" | head -n 1)
         [ "$step" != "$last_step" ] || { echo "ERROR: pgBackRest's $step had no effect." && return 1; }
-        case $step in 'expire --set='*F) record_set "$repository" "${step#*=}" expired ;; esac
+        case $step in 'expire --set='*F) record_set "${step#*=}" expired ;; esac
+        # shellcheck disable=SC2086 # A step is a command and its options.
         case $step in
-        annotate*) eval "$5 ${step#annotate}" || return 1 ;;
-        *) run_expire "$4 ${step#expire}$wal_limit" || return 1 ;;
+        annotate*) run_annotate ${step#annotate} || return 1 ;;
+        *) expire_quietly ${step#expire} $wal_limit || return 1 ;;
         esac
         [ "$step" != "$steps" ] || return 0
         last_step=$step

@@ -17,8 +17,9 @@ not_now() {
     exit 75
 }
 
-# systemd catches up on a job at boot, while the services are still starting. Such a job waits for a condition, for at
-# most the given seconds. A job that was started by hand, or later, does not wait: the function then returns 1.
+# systemd catches up on a job at boot, while the services are still starting. Such a job waits until can_begin
+# succeeds, for at most the given seconds. A job that was started by hand, or later, does not wait: the function then
+# returns 1.
 # shellcheck disable=SC2317
 wait_at_boot() {
     # A container sees the uptime of its machine, so the start of its first process counts. With lxcfs, it sees its own.
@@ -28,7 +29,7 @@ wait_at_boot() {
     [ "$(systemctl show --property=SubState --value "zabbixdr-${log##*/}.timer" 2>/dev/null)" = running ] || return 1
     echo "The host has just booted. Waiting for $1."
     limit=$(($(date +%s) + $2))
-    until (eval "$3") >/dev/null 2>&1 || [ "$(date +%s)" -ge "$limit" ]; do sleep 5; done
+    until (can_begin) >/dev/null 2>&1 || [ "$(date +%s)" -ge "$limit" ]; do sleep 5; done
 }
 
 : @functions@

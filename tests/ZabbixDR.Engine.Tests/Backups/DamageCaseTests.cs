@@ -1,8 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Output;
@@ -222,16 +220,16 @@ public sealed class DamageCaseTests : IDisposable
     private bool JobFails()
     {
         _programs.Add(
-            "files", "for path; do :; done; case $path in *.history) cat ${path##*/} ;; *) cat ${path%/*} ;; esac");
+            "on_files",
+            "for path; do :; done; case $path in *.history) cat ${path##*/} ;; *) cat ${path%/*} ;; esac");
         var script = _programs.Add(
             "job",
             $"""
-            set -u; cd {_programs.Folder}; log=log stanza=zabbix configuration=conf; : >log
-            {HistoryJobs.Functions}
-            faults_program={ShellQuoting.Quote([NodeScript.Read("repository-faults.awk")])}
+            set -u; cd {_programs.Folder}; log=log stanza=zabbix configuration=conf repository=1; : >log
+            {JobPrograms.PgBackRestFunctions}
             segment_size() ( cat size 2>/dev/null )
-            {NodeScript.Read("backup-jobs.sh")}
-            verify 'cat report' 'cat info' files 1 >>log
+            read_info() ( cat info )
+            verify cat report >>log
             exit $failed
             """);
         var (code, _, error) = _programs.Run(["env", "LC_ALL=C", script]);

@@ -378,12 +378,33 @@ public sealed partial class JobProgramTests : IDisposable
         Assert.Contains("as_user backrest pgbackrest", jobs, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task The_names_of_the_topology_reach_pgBackRest_as_text()
+    {
+        var configuration = InFolder("it's $(a) `b`;.conf");
+        _programs.Add("pgbackrest", $"echo \"$1\" >>{InFolder("calls")}; {EmptyStanza}; echo 'status: ok'");
+
+        Assert.Equal(0, await RunAsync("verify", $"configFile: \"{configuration}\""));
+
+        Assert.Equal([$"--config={configuration}"], Calls.Split('\n')[..^1].Distinct());
+        Assert.DoesNotMatch(@"\beval\b", await ProgramAsync(KeepsBackups));
+    }
+
+    [Fact]
+    public async Task The_rules_are_read_from_this_program_and_from_that_of_1_3_0()
+    {
+        const string Released = @"'expire_unkept repo=1,full=2,diff=6 '\''as_user postgres pgbackrest --stanza=z";
+
+        Assert.Equal(["repo=1,full=2,diff=6"], KeepingJobs.RulesIn(Released));
+        Assert.Matches("^repo=1,full=2(,|$)", Assert.Single(KeepingJobs.RulesIn(await ProgramAsync(KeepsBackups))));
+    }
+
     [ProgramFact("shellcheck", "shellcheck")]
     public async Task The_assembled_program_passes_ShellCheck()
     {
         var findings = await ShellCheck.FindAsync([new InlineScript("program", 1, await ProgramAsync(KeepsBackups))]);
 
-        // The program lacks the comments of backup-jobs.sh, which disable 2086 and 2254. Nested quoting causes 1003.
+        // The program lacks the comments of its scripts, which disable 2086 and 2254. Nested quoting causes 1003.
         Assert.DoesNotContain(findings, finding => finding.Code is not (2086 or 2254 or 1003));
     }
 

@@ -22,7 +22,6 @@ public sealed class InlineScriptTests
         ("SharedNode.cs", 2154, "GuardedNode sets $argument"),
         ("JobPrograms.cs", 1089, "a branch of scheduled-jobs.sh; JobProgramTests checks the whole program"),
         ("JobPrograms.cs", 2154, "scheduled-jobs.sh sets $failed"),
-        ("JobPrograms.cs", 2086, "$limits is a list of options"),
         ("InstallCommand.cs", 2034, "a later part of the same command uses $offered"),
         ("InstallCommand.cs", 2154, "an earlier part of the same command sets $offered"),
         ("InstallCommand.cs", 2086, "$offered is a list of packages"),

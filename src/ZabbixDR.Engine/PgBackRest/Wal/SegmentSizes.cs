@@ -11,12 +11,6 @@ internal sealed class SegmentSizes(PgBackRestCommands commands, INode node)
         + $"{ConsoleLine.WithoutWarnings}\n{NodeScript.Read("segment-size.sh")}";
 
     /// <summary>
-    /// For a job: segment_size takes the folder, the segment, and "as_user USER" with pgBackRest. Root unpacks nothing.
-    /// </summary>
-    public static string JobFunction { get; } = """segment_size() ( at=$1 name=$2 who=$4; shift 4; as_user "$who" """
-        + $"""sh -c {ShellQuoting.Quote([Script])} sh "$at" "$name" "$@" )""";
-
-    /// <summary>
     /// The size that follows from the positions and segment names of a database's sets; null if several sizes fit. That
     /// is so if each set lies in the first segment of 4 GiB of WAL.
     /// </summary>

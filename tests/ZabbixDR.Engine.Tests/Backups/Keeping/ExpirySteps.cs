@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Keeping;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Info;
@@ -31,16 +30,17 @@ internal sealed class ExpirySteps : IDisposable
         "plan",
         $$"""
         cd {{_programs.Folder}}
-        configuration=pgbackrest.conf stanza={{Stanza}} missing_key={{SetDamage.Key}}
-        {{NodeScript.Read("backup-jobs.sh")}}
-        {{HistoryJobs.Functions}}
+        {{JobPrograms.PgBackRestFunctions}}
         {{KeepingJobs.Functions}}
         has_all_files() { true; }
         date() { cat now; }
         record_history() { record=$(read_sets "$1" 'END { print recorded_history() }'); }
-        dry_run() { case $* in '') cat report ;; "$(cat limits)") cat raised ;; *) echo "limits $*" >&2 ;; esac; }
-        repository=1 limits=
-        back_up true 'cat info' "$1" 'dry_run $limits' '' '' ''
+        read_info() { cat info; }
+        try_expire() { case $* in '') cat report ;; "$(cat limits)") cat raised ;; *) echo "limits $*" >&2 ;; esac; }
+        run_expire() { echo expire; }
+        apply_retention() { eval "$expiry"; }
+        configuration=pgbackrest.conf stanza={{Stanza}} repository=1 keeps_backups= limits= expiry=$1
+        back_up true
         """);
 
     public void Dispose() => _programs.Dispose();
@@ -95,8 +95,8 @@ internal sealed class ExpirySteps : IDisposable
         Write("pgbackrest.conf", repository.Configuration);
         var (rules, now) = (KeepingJobs.RulesOf(repository.Settings), repository.Now.ToUnixTimeSeconds());
         var expire = repository.Settings.KeepsBackups
-            ? $"""plan_expiry {rules} {now} "$(dry_run $limits)" "$(cat info)" """
-            : "keeps_nothing 1 && echo expire";
+            ? $"""plan_expiry {rules} {now} "$(dry_run)" "$(cat info)" """
+            : "expire_by_pgbackrest";
         var (_, output, error) = _programs.Run(["env", "LC_ALL=C", "sh", _script, expire]);
         Assert.Equal("", error);
         var lines = output.Split('\n')[..^1].Where(line => !line.Contains("do not count")).ToArray();

@@ -57,7 +57,7 @@ public sealed partial class RootScriptsTests
         ["KeptRecord.cs"] = "/var/lib/zabbixdr is root's",
         ["LockAdvice.cs"] = "/var/lib/zabbixdr is root's",
         ["scheduled-jobs.sh"] = "/var/lib/zabbixdr is root's",
-        ["backup-jobs.sh"] = "/var/lib/zabbixdr is root's",
+        ["common-jobs.sh"] = "/var/lib/zabbixdr is root's",
         ["append-journal.sh"] = "/var/lib/zabbixdr is root's",
         ["take-lock.sh"] = "/var/lib/zabbixdr is root's",
         ["collect-replaced.sh"] = "/var/lib/zabbixdr is root's",

@@ -106,7 +106,7 @@ public sealed class MissingFilesTests : IDisposable
 
     private (int Code, string Output, string Error) Run(string manifest, string known, bool isNew)
     {
-        var script = $"{MissingFiles.Function}\nmissing_files \"$@\" {(isNew ? 1 : 0)} zabbix";
-        return _programs.Run(["sh", "-c", script, "sh", manifest, known]);
+        var script = MissingFiles.Script(manifest, known);
+        return _programs.Run(["sh", "-c", script, "sh", isNew ? "1" : "0", "zabbix"]);
     }
 }
