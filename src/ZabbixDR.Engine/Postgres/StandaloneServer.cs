@@ -20,6 +20,9 @@ internal sealed record StandaloneServer(
     internal static readonly string Prelude =
         $"fetch_wal={ShellQuoting.Quote([NodeScript.Read("fetch-wal.sh")])}\n{NodeScript.Read("replay-limits.sh")}\n";
 
+    /// <summary>The shell functions with which a script starts such a server itself, and waits for it.</summary>
+    internal static readonly string Functions = NodeScript.Read("temporary-server.sh") + "\n";
+
     private static readonly string s_startScript = Prelude + NodeScript.Read("standalone-server.sh");
 
     private const string RecoveryMessages = """{ grep -v 'LOG:  restored log file ' -- "$said" || [ $? = 1 ]; }""";

@@ -15,7 +15,8 @@ internal sealed record CopyPlan(
 {
     private const int FirstWithPrefetch = 15;
 
-    private static readonly string[] s_scripts = ["temporary-copy.sh", "move-copy.sh", "wal-gate.sh"];
+    private static readonly string[] s_scripts =
+        ["temporary-copy.sh", "temporary-server.sh", "move-copy.sh", "wal-gate.sh"];
 
     public RecoveryPath Path => Stops[0].Path;
 

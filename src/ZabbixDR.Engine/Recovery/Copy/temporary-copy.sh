@@ -13,6 +13,8 @@ renice -n 5 -p $$ >/dev/null 2>&1 || :
 ionice -c 2 -n 7 -p $$ 2>/dev/null || :
 umask 077
 cd -- "$scratch"
+# shellcheck source=/dev/null
+. ./temporary-server.sh
 tell 'begin restore'
 
 # PostgreSQL reads pages of zeros as empty. So each sparse file begins with text, which it refuses as an invalid page.
@@ -33,15 +35,12 @@ if [ -n "$commit" ]; then
     WAL_PAGE=$(control 'WAL block size')
     touch gate data/standby.signal
 fi
-eval "exec $serve" &
-export WAL_PAGE COPY_SERVER=$!
+start_server '' data eval "exec $serve"
+export WAL_PAGE COPY_SERVER="${server:?}"
 
 recover() {
     if [ -n "$commit" ]; then sh move-copy.sh "$commit" "$xid" before; return; fi
-    until grep -qs '^ready' data/postmaster.pid; do
-        kill -0 "$COPY_SERVER" 2>/dev/null || { echo 'its server has ended'; return 1; }
-        sleep 0.2
-    done
+    await_server || { echo 'its server has ended'; return 1; }
 }
 
 if recover >said && eval "$COPY_PSQL" <read.sql 2>said; then code=0; else code=$?; fi

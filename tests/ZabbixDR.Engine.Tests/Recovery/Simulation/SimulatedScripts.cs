@@ -76,6 +76,7 @@ internal static class SimulatedScripts
         AsOwner.UserFunction + GuardedNode.Holder,
         GuardedNode.Holder,
         StandaloneServer.Prelude,
+        StandaloneServer.Functions,
         $"{ConsoleLine.WithoutWarnings}\n",
     ];
 

@@ -19,7 +19,7 @@ namespace ZabbixDR.Engine.Recovery.Copy.Drill;
 internal sealed record DrillScript(
     string Id, CopyPlace Place, RecoveryPath Path, RecoveryTarget Target, DrillRequest Request)
 {
-    private static readonly string s_script = NodeScript.Read("drill.sh");
+    private static readonly string s_script = StandaloneServer.Functions + NodeScript.Read("drill.sh");
 
     /// <summary>The check for a replay to the latest state; null for any other target.</summary>
     public LastCommitCheck? LastCommit { get; init; }

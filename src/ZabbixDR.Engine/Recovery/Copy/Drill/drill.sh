@@ -1,8 +1,6 @@
 # shellcheck shell=dash
 # The work of a restore drill, run by root as a transient unit. A failed check does not end the drill; a failed restore or
-# recovery does.
-# Whether the server accepts connections is read from its postmaster.pid (PM_STATUS_READY in src/include/utils/pidfile.h):
-# a connection attempt would write an error to its log.
+# recovery does. It follows temporary-server.sh.
 set -eu
 scratch=$1 user=$2 bin=$3 keep=$4 said=$5; shift 5
 restore=$1 serve=$2 commit=$3 data=$4 amcheck=$5 stop=$6 checksums=$7 admit=$8 with_zabbix=$9
@@ -23,14 +21,9 @@ tell_if_full() {
         echo "No space left on device: $scratch has no room for a WAL segment"
     fi
 }
-is_ready() { as_user "$user" sed -n 8p "$scratch/data/postmaster.pid" 2>/dev/null | grep -q '^ready'; }
 start() {
-    as "$serve" &
-    server=$!
-    until is_ready; do
-        kill -0 "$server" 2>/dev/null || { tell_if_full; exit 1; }
-        sleep 0.5
-    done
+    start_server "$user" "$scratch/data" as "$serve"
+    await_server || { tell_if_full; exit 1; }
 }
 # Production goes first. With the lowest priority, a busy node would let the drill wait for hours.
 renice -n 5 -p $$ >/dev/null

@@ -1,4 +1,4 @@
-# shellcheck shell=dash disable=SC2154 # drill.sh sets scratch, user, said, serve, stop and admit.
+# shellcheck shell=dash disable=SC2154 # drill.sh sets scratch, user, said, serve, stop and admit, and start_server sets server.
 # The part of a drill that starts a Zabbix server on the copy. It follows isolate-zabbix.sh.
 
 say() { cut -c 1-2000 | sed "s/^/@said $1 /"; }
@@ -7,7 +7,7 @@ measure() {
     query 'SELECT mandatory, pg_current_wal_insert_lsn(), pg_database_size(current_database()) FROM dbversion' | say "$1"
 }
 logged() { grep -qs -- "$1" "$work/zabbix.log"; }
-is_running() { kill -0 "$zabbix" 2>/dev/null && kill -0 "$server" 2>/dev/null; }
+is_running() { kill -0 "$zabbix" 2>/dev/null && is_server_running; }
 
 # What Zabbix writes may fire the user's triggers, and they may call another server. So PostgreSQL gets no network
 # either, and does not see the sockets of this host.
@@ -16,12 +16,9 @@ start_alone() {
     set -- unshare --net --mount sh -ec 'keep=$1; for folder in /run /tmp "$2"; do
         case $keep/ in "$folder"/*) ;; *) [ ! -d "$folder" ] || mount -t tmpfs -o ro none "$folder" ;; esac
         done; shift 2; exec "$@"' sh "$scratch" "$sockets" setpriv "--reuid=$user" "--regid=$(id -g -- "$user")" --init-groups
-    eval "\"\$@\" $serve -c unix_socket_permissions=0777" >"$work/postgres.log" 2>&1 &
-    server=$!
-    until is_ready; do
-        kill -0 "$server" 2>/dev/null || { tail -n 3 "$work/postgres.log"; return 1; }
-        sleep 0.5
-    done >"$said"
+    eval "set -- \"\$@\" $serve -c unix_socket_permissions=0777"
+    start_server "$user" "$scratch/data" "$@" >"$work/postgres.log" 2>&1
+    await_server || { tail -n 3 "$work/postgres.log" >"$said"; return 1; }
 }
 
 # Whoever has the socket could otherwise log in as the superuser, so only Zabbix's role is trusted. If a vault has

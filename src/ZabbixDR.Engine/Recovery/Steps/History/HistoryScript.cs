@@ -14,7 +14,7 @@ internal static class HistoryScript
     /// <summary>The exit code if another command uses the kept data.</summary>
     public const int InUse = 9;
 
-    private static readonly string s_shell = NodeScript.Read("carry-history.sh");
+    private static readonly string s_shell = StandaloneServer.Functions + NodeScript.Read("carry-history.sh");
 
     private static readonly string[] s_files =
     [

@@ -1,6 +1,7 @@
 # shellcheck shell=dash
 # Opens a kept data directory read-only, and runs carry-history.sql on the primary. The server ends with this script.
 # Arguments: the folder with the scripts; the data; the connections to it and to the primary; the server's command.
+# It follows temporary-server.sh.
 set -eu
 scripts=$1 data=$2 primary=$4 server=
 export KEPT="$3"
@@ -29,21 +30,15 @@ trap 'exit 1' HUP INT TERM PIPE
 
 # As a standby without a source of WAL, the server takes no writes, begins no timeline, and starts no extension's job.
 [ -e "$data/standby.signal" ] || echo zabbixdr >"$data/standby.signal"
-"$@" >server.log 2>&1 &
-server=$!
+start_server '' "$data" "$@" >server.log 2>&1
 # Data that was not shut down cleanly replays its WAL first. That gets half an hour.
-tries=0
-until psql -Xq -d "$KEPT dbname=postgres" -c '' 2>/dev/null; do
-    tries=$((tries + 1))
-    if ! kill -s 0 "$server" 2>/dev/null || [ $tries -gt 3600 ]; then
-        echo "PostgreSQL does not start on it: $(tail -n 3 server.log)" >&2
-        exit 1
-    fi
-    if [ $((tries % 30)) -eq 0 ]; then
+keep_waiting() {
+    [ "$1" -le 3600 ] || return 1
+    if [ $(($1 % 30)) -eq 0 ]; then
         echo "progress||Waiting for PostgreSQL on the kept data: $(grep LOG: server.log | tail -n 1)"
     fi
-    sleep 0.5
-done
+}
+await_server keep_waiting || { echo "PostgreSQL does not start on it: $(tail -n 3 server.log)" >&2; exit 1; }
 
 # An attempt that was interrupted may have written values that Zabbix does not know yet.
 unfinished=$data/zabbixdr.history-unfinished
