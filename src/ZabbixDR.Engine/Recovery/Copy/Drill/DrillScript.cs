@@ -56,17 +56,23 @@ internal sealed record DrillScript(
             $"--maintenance-db={Psql.Connection(postgres, Psql.MaintenanceDatabase)}",
         ];
         string[] checksums = [$"{Place.BinDirectory}/pg_checksums", "--check", "-D", Scratch.DataDirectory];
-        var stop = server.StopCommand();
-        var arguments = AsOwner.Arguments(
-            Zabbix is null ? s_script : ZabbixTrial.Functions + s_script,
-            Scratch.Directory, postgres.User, Place.BinDirectory, Request.Keep ? "yes" : "no",
-            $"{new UnitFolder(Unit.Name).Path}/said",
-            Restore(deployment), ShellQuoting.Quote(server.Command),
-            LastCommit is null ? "" : Call(CopyOutput.Commit), Call(CopyOutput.Data),
-            Unless(PgDrillSubject.Amcheck, amcheck), ShellQuoting.Quote([stop.Program, .. stop.Arguments]),
-            Unless(PgDrillSubject.Checksums, checksums), new Psql(server.Reached, ZabbixContent.AdmitOwner).ToString(),
-            Zabbix?.Call(Unit, server) ?? "");
-        return Unit.Request(arguments, Request.TimeLimit);
+        var variables = ShellQuoting.Variables(
+            ("scratch", Scratch.Directory),
+            ("user", postgres.User),
+            ("bin", Place.BinDirectory),
+            ("said", $"{new UnitFolder(Unit.Name).Path}/said"),
+            ("keep", Request.Keep ? "yes" : "no"),
+            ("with_zabbix", Zabbix is null ? "no" : "yes"),
+            ("restore", Restore(deployment)),
+            ("serve", ShellQuoting.Quote(server.Command)),
+            ("stop", $"{server.StopCommand()}"),
+            ("admit", $"{new Psql(server.Reached, ZabbixContent.AdmitOwner)}"),
+            ("commit", LastCommit is null ? "" : Call(CopyOutput.Commit)),
+            ("data", Call(CopyOutput.Data)),
+            ("amcheck", Unless(PgDrillSubject.Amcheck, amcheck)),
+            ("checksums", Unless(PgDrillSubject.Checksums, checksums)));
+        var zabbix = Zabbix is null ? "" : ZabbixStart.Script(Zabbix, Unit, server);
+        return Unit.Request(AsOwner.Arguments(variables + zabbix + s_script), Request.TimeLimit);
 
         string Call(string part) => ShellQuoting.Quote(["sh", $"{Scratch.Directory}/check-{part}"]);
     }

@@ -104,8 +104,9 @@ public sealed class RunDrill
             .ConfigureAwait(false);
         return (place, tried.Trial);
 
-        async Task<PlaceProblem?> TryAsync(INode node) =>
-            wanted is null ? null : (tried = await wanted.TryAsync(node, cancellation).ConfigureAwait(false)).Problem;
+        async Task<PlaceProblem?> TryAsync(INode node) => wanted is null
+            ? null
+            : (tried = await ZabbixProbe.TryAsync(wanted, node, cancellation).ConfigureAwait(false)).Problem;
     }
 
     /// <summary>Runs the drill.</summary>

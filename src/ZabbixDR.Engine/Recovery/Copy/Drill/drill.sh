@@ -1,9 +1,9 @@
-# shellcheck shell=dash
+# shellcheck shell=dash disable=SC2154
 # The work of a restore drill, run by root as a transient unit. A failed check does not end the drill; a failed restore or
 # recovery does. It follows temporary-server.sh.
+# DrillScript.cs sets the variables. restore, serve, stop and admit are quoted commands for the database's user. So are
+# the checks commit, data, amcheck and checksums, which are empty if they are skipped.
 set -eu
-scratch=$1 user=$2 bin=$3 keep=$4 said=$5; shift 5
-restore=$1 serve=$2 commit=$3 data=$4 amcheck=$5 stop=$6 checksums=$7 admit=$8 with_zabbix=$9
 tell() { printf '@%s %s\n' "$1" "$(date +%s.%N)"; }
 as() { eval "as_user \"\$user\" $1"; }
 check() {
@@ -48,7 +48,7 @@ elif as_user "$user" "$bin/pg_controldata" -D "$scratch/data" | grep -q '^Data p
 else check checksums "$checksums"
 fi
 # Zabbix changes the copy, so it comes after the other checks.
-eval "$with_zabbix"
+if [ "$with_zabbix" = yes ]; then start_zabbix; fi
 if [ "$keep" = yes ]; then
     start
     as "$admit" || :

@@ -1,8 +1,15 @@
-# shellcheck shell=dash disable=SC2154 # drill.sh sets scratch, user, said, serve, stop and admit, and start_server sets server.
-# The part of a drill that starts a Zabbix server on the copy. It follows isolate-zabbix.sh.
+# shellcheck shell=dash disable=SC2154
+# The part of a drill that starts a Zabbix server on the copy. It follows isolate-zabbix.sh, and uses the variables and
+# functions of drill.sh. ZabbixStart.cs sets these variables:
+#   zabbix_unit, drill_unit       the units of Zabbix and of the drill
+#   program, memory, settings     Zabbix's program, its limit in bytes, and its configuration
+#   host_sockets, socket          the folder of production's socket, and the socket of the copy
+#   superuser_psql, query_psql    quoted commands; a query must follow the second one
+#   role                          Zabbix's role; empty if a vault has its name
+#   set_search_path, silence_sql  the SQL before each query, and silence-zabbix.sql
 
 say() { cut -c 1-2000 | sed "s/^/@said $1 /"; }
-query() { set -- "$search_path $1" -q -U "$role"; eval "as_user \"\$user\" $psql \"\$@\""; }
+query() { set -- "$set_search_path $1" -q -U "$role"; eval "as_user \"\$user\" $query_psql \"\$@\""; }
 measure() {
     query 'SELECT mandatory, pg_current_wal_insert_lsn(), pg_database_size(current_database()) FROM dbversion' | say "$1"
 }
@@ -15,7 +22,8 @@ start_alone() {
     # shellcheck disable=SC2016 # The inner shell expands these.
     set -- unshare --net --mount sh -ec 'keep=$1; for folder in /run /tmp "$2"; do
         case $keep/ in "$folder"/*) ;; *) [ ! -d "$folder" ] || mount -t tmpfs -o ro none "$folder" ;; esac
-        done; shift 2; exec "$@"' sh "$scratch" "$sockets" setpriv "--reuid=$user" "--regid=$(id -g -- "$user")" --init-groups
+        done; shift 2; exec "$@"' sh "$scratch" "$host_sockets" \
+        setpriv "--reuid=$user" "--regid=$(id -g -- "$user")" --init-groups
     eval "set -- \"\$@\" $serve -c unix_socket_permissions=0777"
     start_server "$user" "$scratch/data" "$@" >"$work/postgres.log" 2>&1
     await_server || { tail -n 3 "$work/postgres.log" >"$said"; return 1; }
@@ -26,11 +34,12 @@ start_alone() {
 admit_zabbix() {
     if [ -z "$role" ]; then
         as "$admit" || return
-        role=$(echo "SELECT pg_get_userbyid(relowner) FROM pg_class WHERE relname = 'dbversion' ORDER BY oid LIMIT 1" | as "$superuser")
+        role=$(echo "SELECT pg_get_userbyid(relowner) FROM pg_class WHERE relname = 'dbversion' ORDER BY oid LIMIT 1" |
+            as "$superuser_psql")
     fi
     printf 'local all "%s" trust\nlocal all all peer\n' "$(printf %s "$role" | sed 's/"/""/g')" |
         as_user "$user" tee "${socket%/*}/hba.conf" >/dev/null
-    as "$superuser -c 'SELECT pg_reload_conf()'" >/dev/null
+    as "$superuser_psql -c 'SELECT pg_reload_conf()'" >/dev/null
 }
 
 # "server #0 started" comes before the configuration is loaded, and a small cache can still end the server then.
@@ -56,12 +65,12 @@ follow_zabbix() {
 
 run_zabbix() {
     since=$(date +%s)
-    isolated "$work" "$unit" "$program" -f "$sockets" -p "BindsTo=$drill" -p "MemoryMax=$memory" -p MemorySwapMax=0 \
-        -p "BindReadOnlyPaths=$socket:/drill/${socket##*/}" "--setenv=SETTINGS=DBUser=$role
+    isolated "$work" "$zabbix_unit" "$program" -f "$host_sockets" -p "BindsTo=$drill_unit" -p "MemoryMax=$memory" \
+        -p MemorySwapMax=0 -p "BindReadOnlyPaths=$socket:/drill/${socket##*/}" "--setenv=SETTINGS=DBUser=$role
 $settings" 2>"$said" &
     zabbix=$!
     if follow_zabbix; then code=0; else code=1; fi
-    systemctl stop -- "$unit" 2>/dev/null || :
+    systemctl stop -- "$zabbix_unit" 2>/dev/null || :
     wait "$zabbix" || :
     if ! logged '^isolated$'; then cat -- "$work/zabbix.log" >>"$said" 2>/dev/null; return 1; fi
     # Without a network, the server logs a line for nearly each item. Only its errors count once it runs.
@@ -73,13 +82,12 @@ $settings" 2>"$said" &
 }
 
 start_zabbix() {
-    unit=$1 drill=$2 program=$3 memory=$4 sockets=$5 socket=$6 superuser=$7 psql=$8 role=$9
-    search_path=${10} silence=${11} settings=${12} work=${said%/*}
+    work=${said%/*}
     tell 'begin zabbix'
     if ! has_memory "$memory"; then echo 'the node no longer has the memory for it' | say unstarted
     elif ! start_alone; then say unstarted <"$said"
     else
-        if admit_zabbix 2>"$said" && items=$(query "$silence" 2>"$said"); then
+        if admit_zabbix 2>"$said" && items=$(query "$silence_sql" 2>"$said"); then
             measure before
             run_zabbix || say unstarted <"$said"
         else say unprepared <"$said"

@@ -97,7 +97,7 @@ public sealed class ZabbixTrialTests
     [InlineData("found\n/z\nisolated\nzabbix_proxy (Zabbix) 7.0.22", "does not run there as a Zabbix server")]
     public void A_node_that_cannot_run_the_server_in_isolation_is_refused(string output, string reason)
     {
-        var (trial, problem) = new ZabbixTrial("zabbix_server", null, s_postgres).Evaluate(output.Split('\n'));
+        var (trial, problem) = ZabbixProbe.Evaluate(new("zabbix_server", null, s_postgres), output.Split('\n'));
 
         Assert.Null(trial);
         Assert.Contains(reason, problem!.Reason, StringComparison.Ordinal);
@@ -112,8 +112,8 @@ public sealed class ZabbixTrialTests
         var unit = new UnitDefinition("zabbix", null, [], new Dictionary<string, string>(), []);
         var trial = new ZabbixTrial("/z", new(unit, "/z.conf", file!), s_postgres);
 
-        var call = trial.Call(
-            DrillReportTests.Script().Unit, new("1", "/bin", "/data", null, s_postgres) { Options = [] });
+        var call = ZabbixStart.Script(
+            trial, DrillReportTests.Script().Unit, new("1", "/bin", "/data", null, s_postgres) { Options = [] });
 
         Assert.DoesNotMatch("example|secret|first|own.so|16G", call);
         Assert.Contains("CacheSize=2G\nTrendCacheSize=1048576\nDBSchema=z\nAllow", call, StringComparison.Ordinal);
