@@ -18,14 +18,23 @@ cd -- "$scratch"
 tell 'begin restore'
 
 # PostgreSQL reads pages of zeros as empty. So each sparse file begins with text, which it refuses as an invalid page.
-while read -r bytes time file; do
+while read -r _ _ file; do
     [ -d "${file%/*}" ] || mkdir -p -- "${file%/*}"
     echo 'ZabbixDR has left this file out of its temporary copy.' >"$file"
-    truncate -s "$bytes" -- "$file"
-    touch -d "@$time" -- "$file"
     # pgBackRest keeps files only in what looks like a data directory.
     : >data/PG_VERSION
 done <left-out
+# One process sets all sizes and times: truncate and touch would take two for each file. Each Debian has Perl, and each
+# Red Hat has Python.
+if command -v perl >/dev/null; then
+    perl -lne '($bytes, $time, $file) = split / /;
+        truncate $file, $bytes and utime $time, $time, $file or die "$file: $!\n"' left-out
+else
+    "$(command -v python3 || echo /usr/libexec/platform-python)" -Ic 'import os
+for size, time, file in map(bytes.split, open("left-out", "rb")):
+    os.truncate(file, int(size))
+    os.utime(file, (int(time), int(time)))'
+fi
 eval "$restore"
 tell 'end restore'
 
