@@ -17,7 +17,10 @@ internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema 
     private static readonly string s_pauseDiscovery = EmbeddedText.Read("pause-discovery.sql");
     private static readonly string s_lockTables = EmbeddedText.Read("lock-tables.sql");
     private static readonly string s_pairRows = EmbeddedText.Read("pair-rows.sql");
-    private static readonly string s_examineDeleted = OwnerFunctions.ReadWith("examine-deleted.sql");
+    private static readonly string s_examineDeleted = OwnerFunctions.ReadWith("examine-deleted.sql")
+        .Replace("@list-keys@", EmbeddedText.Read("list-keys.sql"), StringComparison.Ordinal)
+        .Replace("@adapt-rows@", EmbeddedText.Read("adapt-rows.sql"), StringComparison.Ordinal);
+
     private static readonly string s_chooseRows = EmbeddedText.Read("choose-rows.sql");
     private static readonly string s_findConflicts = EmbeddedText.Read("find-conflicts.sql");
     private static readonly string s_revertRows = OwnerFunctions.ReadWith("revert-rows.sql");
