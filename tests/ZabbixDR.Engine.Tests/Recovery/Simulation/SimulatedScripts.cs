@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.PgBackRest.Output;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Locks;
 
@@ -77,6 +78,7 @@ internal static class SimulatedScripts
         GuardedNode.Holder,
         StandaloneServer.Prelude,
         StandaloneServer.Functions,
+        WalFormat.Function,
         $"{ConsoleLine.WithoutWarnings}\n",
     ];
 
