@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Observation.SingleServer;
-using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Setup;
 
 namespace ZabbixDR.Engine.Checks.Settings;

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.PgBackRest.Repository;
 

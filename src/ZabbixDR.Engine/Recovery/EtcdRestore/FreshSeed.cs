@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Patroni;
-using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 
