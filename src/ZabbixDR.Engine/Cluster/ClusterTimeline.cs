@@ -21,6 +21,9 @@ internal sealed record ClusterTimeline
     /// <summary>The cluster's last change of timeline, as Patroni recorded it; null where it is not known.</summary>
     public (int Parent, PgLsn At)? LastFork { get; init; }
 
+    /// <summary>A timeline that only the server's pg_wal has, and that the recovery will archive.</summary>
+    public int? Unarchived { get; init; }
+
     /// <summary>Why the cluster's timeline may not be known, such as that no server answered.</summary>
     public string Why { get; init; } = "no server was queried";
 

@@ -74,7 +74,8 @@ public sealed record PointInTimeRequest(
     /// <summary>Patterns of the items whose history is not carried, as /HOST/KEY.</summary>
     public IReadOnlyList<string> ExcludedItems { get; init; } = [];
 
-    internal RecoverySearch Search => new(Target, Set, Repository, Timeline) { StopsAtGap = StopAtWalGap };
+    internal RecoverySearch Search =>
+        new(Target, Set, Repository, Timeline) { StopsAtGap = StopAtWalGap, SavesWal = true };
 
     /// <summary>Whether the recovery may end at a missing or damaged WAL segment before its target.</summary>
     public bool StopAtWalGap { get; init; }

@@ -54,6 +54,7 @@ internal static class FindRecoveryPath
         var read = await ReadRepositories
             .RunAsync(deployment, search.Repository, ReadRepositories.DefaultTimeLimit, cancellation, scope)
             .ConfigureAwait(false);
+        read = await UnarchivedTimeline.AllowAsync(deployment, search, read, cancellation).ConfigureAwait(false);
 
         if (search.IgnoresUnknownDatabase && read.Cluster.SystemIdentifier is { } found
             && read.Repositories.All(content => content.ArchiveOf(found) is null))

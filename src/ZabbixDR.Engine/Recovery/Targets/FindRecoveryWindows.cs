@@ -24,7 +24,7 @@ internal sealed class FindRecoveryWindows(RepositoriesRead read, Func<int, Reten
             foreach (var archive in content.Archives)
             {
                 var (spans, current, why) = AfterRollback(content, SpansOf(content, archive));
-                var record = HistoryRecord.In(content.Backups, content.Repository);
+                var record = RecordIn(content);
                 if (current is { } own && LaterTimeline.Find(archive, record, read.Cluster, own, spans) is { } later)
                 {
                     (left, current, why) = (later, null, $"the archive has timeline {later.Number} too");
@@ -66,7 +66,7 @@ internal sealed class FindRecoveryWindows(RepositoriesRead read, Func<int, Reten
         }
 
         var newest = content.Backups.Where(one => one.DatabaseId == archive.DatabaseId).MaxBy(one => one.StoppedAt);
-        var record = HistoryRecord.In(content.Backups, content.Repository);
+        var record = RecordIn(content);
         var (current, why) = read.Cluster.In(
             archive.Ways,
             [.. spans.Select(span => span.Way.Timeline).Distinct()],
@@ -74,6 +74,12 @@ internal sealed class FindRecoveryWindows(RepositoriesRead read, Func<int, Reten
                 || (timeline != record?.Path?.Timeline && WasAbandonedBefore(newest, archive, timeline)));
         return (current is null ? spans : finder.Find(own: current), current, why);
     }
+
+    private HistoryRecord? RecordIn(RepositoryContent content) =>
+        HistoryRecord.In(content.Backups, content.Repository) is { } record
+        && (read.Cluster.Unarchived is not { } unarchived || record.Path?.Timeline != unarchived)
+            ? record
+            : null;
 
     // After a rollback to before all sets of a repository, its only end is the timeline that was given up, and that
     // reaches furthest. So if no primary can be asked, the repository with a set for the new timeline decides.

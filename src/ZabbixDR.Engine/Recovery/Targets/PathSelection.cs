@@ -61,12 +61,16 @@ public static class PathSelection
     /// </exception>
     internal static Task<FoundPath> RequireAsync(
         DeploymentSession deployment, RecoverySearch search, bool isArchiving, CancellationToken cancellation) =>
-        ReadRecoveryWindows.InScopeAsync(
-            deployment, search.ScopeIn(deployment), (search.Repository, search.Set), ReadRepositories.DefaultTimeLimit,
-            async windows => new FoundPath(
-                windows,
-                await RequireAsync(deployment, search, windows, isArchiving, cancellation).ConfigureAwait(false)),
-            cancellation);
+        ReadRepositories.InScopeAsync(
+            search.ScopeIn(deployment),
+            scope => FindRecoveryPath.ListAsync(deployment, search, cancellation, scope),
+            async listing =>
+            {
+                var windows = await ReadRecoveryWindows.ComputeAsync(deployment, listing, [], search.Set, cancellation)
+                    .ConfigureAwait(false);
+                var path = RequireAsync(deployment, search, windows, isArchiving, cancellation);
+                return new FoundPath(windows, await path.ConfigureAwait(false));
+            });
 
     /// <summary>Does the same with windows that were already read.</summary>
     internal static async Task<RecoveryPath> RequireAsync(

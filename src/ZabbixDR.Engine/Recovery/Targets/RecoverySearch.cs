@@ -31,6 +31,9 @@ public sealed record RecoverySearch(
     /// <summary>Whether a recovery may end at a WAL gap before its target.</summary>
     public bool StopsAtGap { get; init; }
 
+    /// <summary>Whether the recovery saves the WAL that a stopped single server has not archived.</summary>
+    public bool SavesWal { get; init; }
+
     /// <summary>The advice at a WAL gap, for a command that takes no target; null for the usual one.</summary>
     public string? GapRemedy { get; init; }
 

@@ -181,6 +181,15 @@ internal sealed class ArchivedCluster
         return this;
     }
 
+    /// <summary>A timeline was begun and recorded as in service, but nothing of it was archived.</summary>
+    public TimelinePath Unarchived(int parent, long segment, int timeline)
+    {
+        Fork(parent, segment, timeline).InService(timeline);
+        _wal.Remove(new WalSegment(timeline, segment));
+        _histories.Remove(timeline, out var history);
+        return TimelinePath.Parse(history!, timeline)!;
+    }
+
     /// <summary>The primary's own word.</summary>
     public ArchivedCluster Leads(int timeline, long segment, (int Parent, long Segment)? lastFork = null)
     {

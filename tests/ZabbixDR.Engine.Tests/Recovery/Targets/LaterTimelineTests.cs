@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Recovery.Targets;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Targets;
@@ -51,6 +52,24 @@ public sealed class LaterTimelineTests
 
         Assert.StartsWith("the repository has timeline 2 in service", verdict.Reason);
         Assert.Equal(2, Assert.IsType<OtherPath.Timeline>(verdict.Instead).Number);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_timeline_that_only_pg_wal_has_is_reached_through_its_ancestor(bool hasControlFile)
+    {
+        var archive = Rebuilt(WithSet()).Set("SECOND", 2, 5, 11);
+        var history = archive.Unarchived(2, 6, 3);
+        archive.Cluster = new() { Servers = hasControlFile ? [new("db", 3, ArchivedCluster.Lsn(8))] : [] };
+        var read = new RepositoriesRead(null, [archive.Content()], [], null) { Cluster = archive.Cluster };
+        Assert.True((await archive.JudgeAsync(RecoveryTarget.Latest)).IsAmbiguous);
+        Assert.Equal(3, UnarchivedTimeline.Find(read));
+
+        archive.Cluster = UnarchivedTimeline.AtAncestor(read, "db", history).Cluster;
+
+        Assert.Equal(2, (await archive.JudgeAsync(RecoveryTarget.Latest)).Path?.Timeline);
+        Assert.Null((await archive.ReadAsync()).Later);
     }
 
     private static ArchivedCluster WithSet() => new ArchivedCluster().Set("FIRST", 1, 2, 1);
