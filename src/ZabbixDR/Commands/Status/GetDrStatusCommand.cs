@@ -50,7 +50,9 @@ public sealed class GetDrStatusCommand : StatusCmdlet
 
         for (var screen = new RefreshedScreen(Host, InvokeCommand); ; await Task.Delay(s_pause, cancellation))
         {
-            screen.Show(await ReadStatus.RunAsync(Deployment, TimeLimit, cancellation));
+            // Each screen reads the settings again: somebody may be rebuilding a host meanwhile.
+            await SettingsCache.DuringAsync(
+                async () => screen.Show(await ReadStatus.RunAsync(Deployment, TimeLimit, cancellation)));
         }
     }
 }
