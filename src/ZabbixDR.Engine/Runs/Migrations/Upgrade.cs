@@ -15,7 +15,7 @@ internal static class Upgrade
         ("\"inputs\"", TypeFirstFormat),
         ("\"JoinMember\"", AddSettingsToJoinMember),
         ("\"ForceNewCluster\"", AddSettingsToForceNewCluster),
-        ("\"lastCommit\"", AddArchivedTimeline),
+        ("\"step\":\"archive-wal\"", AddArchivedTimeline),
         ("\"VerifyLastCommit\"", ReplaceVerifyLastCommit),
         ("\"RestoreBackupSet\"", AddSetToRestore),
     ];
@@ -80,14 +80,13 @@ internal static class Upgrade
         }
     }
 
-    // Up to the first build of 0.2.0, only the name of the archived segment had the old primary's timeline.
+    // Up to 1.3.0, only the name of the archived segment had the old primary's timeline.
     private static void AddArchivedTimeline(JsonObject line)
     {
-        if (line["facts"] is JsonObject facts && facts.ContainsKey("lastCommit")
-            && $"{line["detail"]}" is { Length: > 8 } detail
+        if ($"{line["step"]}" == "archive-wal" && $"{line["detail"]}" is { Length: > 8 } detail
             && int.TryParse(detail[..8], NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var timeline))
         {
-            facts["archived.timeline"] = $"{timeline}";
+            (line["facts"] ??= new JsonObject())["archived.timeline"] = $"{timeline}";
         }
     }
 

@@ -38,6 +38,15 @@ public sealed class UpgradeTests
         Assert.Equal(2, new PointInTimeFigures(request, run).OldTimeline);
     }
 
+    [Theory]
+    [InlineData("0000000A0000000000000018 is archived, with a commit at 2027-01-01 10:57:43Z", true)]
+    [InlineData("0000000A0000000000000018 does not continue the archive", true)]
+    [InlineData("the segment that the primary writes is not archived", false)]
+    public void A_line_without_facts_gets_the_timeline_of_its_segment(string detail, bool hasSegment) => Assert.Equal(
+        hasSegment,
+        Upgrade.Line($$"""{"step":"archive-wal","detail":"{{detail}}"}""")
+            .Contains("\"archived.timeline\":\"10\"", StringComparison.Ordinal));
+
     [Fact]
     public void The_check_of_the_last_commit_becomes_the_acceptance_test_on_the_saved_WAL()
     {

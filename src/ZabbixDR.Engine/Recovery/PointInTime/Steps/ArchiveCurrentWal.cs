@@ -77,7 +77,12 @@ internal sealed record ArchiveCurrentWal : NodeStep
         };
 
     public override Task<StepState> LookAsync(CancellationToken cancellation) =>
-        Task.FromResult(GivenUpFrom is null ? _look : StepState.Done($"{GivenUpFrom} does not continue the archive"));
+        Task.FromResult(GivenUpFrom is null ? _look : DoneAt(GivenUpFrom, "does not continue the archive"));
+
+    private static StepState DoneAt(string segment, string state) => StepState.Done($"{segment} {state}") with
+    {
+        Facts = new Dictionary<string, string> { [Timeline] = $"{Convert.ToInt32(segment[..8], 16)}" },
+    };
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
@@ -94,10 +99,7 @@ internal sealed record ArchiveCurrentWal : NodeStep
                 .Lines;
             if (ArchivedWal.IsIn(segment, waiting))
             {
-                _look = StepState.Done($"{segment} is archived, with a commit at {time}Z") with
-                {
-                    Facts = new Dictionary<string, string> { [Timeline] = $"{Convert.ToInt32(segment[..8], 16)}" },
-                };
+                _look = DoneAt(segment, $"is archived, with a commit at {time}Z");
                 return true;
             }
 
