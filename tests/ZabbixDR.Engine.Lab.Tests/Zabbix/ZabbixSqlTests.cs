@@ -263,7 +263,7 @@ public sealed partial class ZabbixSqlTests(PlainPostgres postgres) : IClassFixtu
         Assert.All(
             [host, undo],
             refusal => Assert.Matches($"^Undoing .*{Why}.*changed.$", refusal.ForUser(hasChanged: false).Message));
-        Assert.All([host, undo], refusal => Assert.Equal("CommandFailed", refusal.Id));
+        Assert.All([host, undo], refusal => Assert.Equal("ChangeOfOtherVersion", refusal.Id));
     }
 
     [Fact]

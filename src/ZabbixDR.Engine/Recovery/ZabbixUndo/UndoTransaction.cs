@@ -105,7 +105,7 @@ internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema 
         if (now is [var current] && int.TryParse(then, CultureInfo.InvariantCulture, out var old)
             && ZabbixVersion.Of(old) != ZabbixVersion.Of(current))
         {
-            throw ChangeErrors.OfOtherVersion(xid, ZabbixVersion.Of(old), ZabbixVersion.Of(current));
+            throw ChangeErrors.ChangeOfOtherVersion(xid, ZabbixVersion.Of(old), ZabbixVersion.Of(current));
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Reflection;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.ZabbixUndo;
@@ -76,18 +75,7 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
 
     /// <summary>Short for -Verbose.</summary>
     [Parameter(DontShow = true)]
-    public SwitchParameter V
-    {
-        get;
-        set
-        {
-            // PowerShell prefers a cmdlet's own parameters, so -v would mean -ValuesOnly, and undo nothing. It has no
-            // public way to turn -Verbose on. This sets the property that CommonParameters.Verbose sets.
-            field = value;
-            CommandRuntime?.GetType().GetProperty("Verbose", BindingFlags.Instance | BindingFlags.NonPublic)
-                ?.SetValue(CommandRuntime, value.IsPresent);
-        }
-    }
+    public SwitchParameter V { get; set => field = ShortVerbose.Set(this, value); }
 
     internal override ConfirmImpact? LowerImpact => Preview && !_holdsUpZabbix ? ConfirmImpact.Medium : null;
 

@@ -9,7 +9,7 @@ namespace ZabbixDR.Commands.Runs;
 /// primary, its timeline, a version, on a cluster also etcd or the content of the snapshot), or if a step would be
 /// different, it refuses, and the error lists each difference (PlanDrifted). It also refuses a plan of another
 /// deployment (PlanOfAnotherDeployment) and one that was already run (PlanWasRun).</para>
-/// <para>A plan of an earlier version of the module runs with the steps of this version, after a warning. Its facts
+/// <para>A plan of an earlier version of the module runs with the steps of this version, and says so. Its facts
 /// must still be true.</para>
 /// <para>If the topology has the approval section, it runs only a file that a second person has signed with
 /// Approve-DrPlan (ApprovalMissing, ApprovalInvalid).</para>
@@ -56,7 +56,6 @@ public sealed class InvokeDrPlanCommand : RunCmdlet
         var plan = await PlanControl.CheckAsync(Deployment, saved, cancellation);
         if (plan.ModuleVersion != saved.ModuleVersion)
         {
-            // A warning would end a script that stops at warnings, and that has run this plan before the upgrade.
             Say("An earlier version of the module made this plan. Its facts are still true. "
                 + "This version does the same recovery with its own steps, which -WhatIf shows.");
         }

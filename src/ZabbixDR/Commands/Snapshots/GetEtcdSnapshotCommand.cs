@@ -53,6 +53,10 @@ public sealed class GetEtcdSnapshotCommand : NamedCmdlet
     [Parameter]
     public SwitchParameter Verify { get; set; }
 
+    /// <summary>Short for -Verbose.</summary>
+    [Parameter(DontShow = true)]
+    public SwitchParameter V { get; set => field = ShortVerbose.Set(this, value); }
+
     /// <inheritdoc/>
     protected override string[]? Given => Name;
 

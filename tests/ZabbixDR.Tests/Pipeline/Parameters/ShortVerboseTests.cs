@@ -4,9 +4,8 @@ namespace ZabbixDR.Tests.Pipeline.Parameters;
 
 public sealed class ShortVerboseTests
 {
-    // Scripts may rely on the one exception, which only reads more.
     [Fact]
-    public void In_every_cmdlet_but_one_v_is_short_for_Verbose()
+    public void In_every_cmdlet_v_is_short_for_Verbose()
     {
         const string Script = """
             foreach ($command in Get-Command -Module ZabbixDR -CommandType Cmdlet) {
@@ -16,7 +15,7 @@ public sealed class ShortVerboseTests
             """;
         using var session = ModuleSession.Open();
 
-        Assert.Equal(["Get-EtcdSnapshot -Verify"], session.Run(Script).Require().As<string>());
+        Assert.Empty(session.Run(Script).Require().As<string>());
     }
 
     [Theory]

@@ -23,12 +23,11 @@ internal static class ChangeErrors
         NameList.Of(obstacles, MostNames),
         "Rename or delete the newer object in the frontend, or undo its change first.");
 
-    // Release 1.2.0 has this id for it, and scripts may test it.
-    public static DrException OfOtherVersion(uint transaction, Version old, Version current) => Of(
+    /// <error>The change is from before an upgrade of Zabbix, and its rows do not fit the tables.</error>
+    public static DrException ChangeOfOtherVersion(uint transaction, Version old, Version current) => Of(
         transaction,
         $"it is from Zabbix {old}, and its rows do not fit the tables of Zabbix {current}",
-        "Create the objects again in the frontend. Restore-PgTable with -NewName shows the old rows.",
-        id: "CommandFailed");
+        "Create the objects again in the frontend. Restore-PgTable with -NewName shows the old rows.");
 
     /// <error>The change only created objects.</error>
     public static DrException ChangeOnlyCreates(uint transaction, string what) =>
