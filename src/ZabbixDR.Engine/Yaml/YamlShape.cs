@@ -40,10 +40,15 @@ internal static partial class YamlShape
     {
         var parser = new Parser(new StringReader(text));
         var open = new Stack<Collection>();
+        var anchors = new HashSet<AnchorName>();
         while (Next(parser, text))
         {
+            anchors.Add((parser.Current as NodeEvent)?.Anchor ?? default);
             switch (parser.Current)
             {
+                case AnchorAlias alias when !anchors.Contains(alias.Value):
+                    throw new YamlException(
+                        alias.Start, alias.End, $"*{alias.Value} names no anchor. If it is a value, put it in quotes.");
                 case MappingStart or SequenceStart:
                     Place(open, parser.Current);
                     open.Push(new Collection { AtKey = parser.Current is MappingStart ? true : null });

@@ -36,6 +36,7 @@ public sealed class TypingTests
     [InlineData(
         "version: 1", "```yaml\nversion: 1", ":1:1: error: This is not valid YAML: ``` is a Markdown code fence")]
     [InlineData("name: here", "name: @here", "cannot begin with '@'")]
+    [InlineData("name: here", "name: *:30", ":2:7: error: This is not valid YAML: *:30 names no anchor")]
     [InlineData("1d6h", "1M", "M can mean minutes or months")]
     [InlineData("A: {}", "A: {}, New York: {}", "Try New_York.")]
     public void A_mistake_is_reported_with_its_place_and_cause(string right, string wrong, string said)
