@@ -79,10 +79,7 @@ internal sealed record RestoreLeader(string Name, NewestData? Measured = null)
             ? EtcdRestoreErrors.PostgresUnknown()
             : ServerCannotLead(chosen, "it has no readable data of this database"));
         var leader = new RestoreLeader(newest.Server.Name, newest);
-
-        // Scripts rely on a restore beside a running standby. If no other server is ahead, Loses names the doubt.
-        var isAccepted = chosen is not null || leader.Doubt is null || newest.Server.Status is not null;
-        return isAccepted ? leader : throw NewestDataUnclear(leader, sources);
+        return chosen is not null || leader.Doubt is null ? leader : throw NewestDataUnclear(leader, sources);
 
         bool IsEligible(ServerData server) => server.Name == (chosen ?? server.Name) && server.Database is not null
             && Array.Exists(patronis, patroni => patroni.Node.Name == server.Name);

@@ -68,12 +68,16 @@ public sealed class RestoreLeaderTests
     }
 
     [Fact]
-    public void A_running_standby_beside_an_empty_server_leads_and_the_plan_names_the_doubt()
+    public void A_running_standby_beside_an_empty_server_leads_only_if_it_is_named()
     {
         var standby = Server(A, 100, 140) with { Status = Healthy.Readings.Servers[1].Facts.Value!.Status };
 
-        var draft = Restore(AfterPowerCut(standby, new(B, null, default)));
+        var state = AfterPowerCut(standby, new(B, null, default));
 
+        var draft = Restore(state, leader: A);
+
+        Assert.Equal("NewestDataUnclear", Refusal(() => Restore(state)));
+        Assert.EndsWith($"-Leader {A}", ScenarioRules.Of(state).Next, StringComparison.Ordinal);
         Assert.Equal(A, LeaderOf(draft));
         Assert.StartsWith($"not known: {B} shows no data", draft.Loses, StringComparison.Ordinal);
     }
