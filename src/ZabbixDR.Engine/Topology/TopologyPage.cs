@@ -4,15 +4,10 @@ namespace ZabbixDR.Engine.Topology;
 public static class TopologyPage
 {
     private const string Introduction =
-        """
-        # Topology keys
-
-        These are all keys of [the topology file](topology.md). Any other key is an error. In a key, `*` stands for a name that you choose. A required key is needed only if the file has its section.
-
-        | value | form |
-        |---|---|
-
-        """;
+        "# Topology keys\n\n"
+        + "These are all keys of [the topology file](topology.md). Any other key is an error. In a key, `*` stands for "
+        + "a name that you choose. A required key is needed only if the file has its section.\n\n"
+        + "| value | form |\n|---|---|\n";
 
     private const string Header = "| key | value | default | meaning |\n|---|---|---|---|\n";
 
@@ -30,7 +25,7 @@ public static class TopologyPage
                 from key in root.Keys
                 where key.Type is null
                 select $"\n## {key.Name}\n\n{Header}{string.Concat(Rows(key.Name, key, shown))}";
-            return $"{Introduction.ReplaceLineEndings("\n")}{string.Concat(forms)}\n## Top level\n\n{Header}"
+            return $"{Introduction}{string.Concat(forms)}\n## Top level\n\n{Header}"
                 + string.Concat(values.Concat(sections));
         }
     }
