@@ -150,48 +150,30 @@ internal sealed class RunExecutor
             .ConfigureAwait(false);
     }
 
+    // After a failure no other step begins, and those that run come to their end.
     private async Task RunStepsAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         var missing = new ConcurrentDictionary<string, DrException>(StringComparer.Ordinal);
-        for (var steps = Plan.Steps.ToList(); steps.Count > 0;)
+        var failures = new ConcurrentDictionary<string, Exception>(StringComparer.Ordinal);
+        await Task.WhenAll(StepOrder.Follow<Task>(Plan.Steps, RunAfterAsync)).ConfigureAwait(false);
+        var failure = Plan.Steps.Select(step => failures.GetValueOrDefault(step.Id)).Concat(missing.Values)
+            .FirstOrDefault(error => error is not null);
+        if (failure is not null)
         {
-            var section = steps.TakeWhile((step, index) => index == 0 || step.Parallel).ToList();
-            steps.RemoveRange(0, section.Count);
-            await RunSectionAsync(section, missing, messages, cancellation).ConfigureAwait(false);
+            ExceptionDispatchInfo.Throw(failure);
         }
 
-        if (!missing.IsEmpty)
+        async Task RunAfterAsync(DrPlanStep step, IReadOnlyList<Task> earlier)
         {
-            throw missing.Values.First();
-        }
-    }
-
-    // The steps of each node run in order, and the nodes at the same time. After a failure no other step begins.
-    private async Task RunSectionAsync(
-        List<DrPlanStep> section,
-        ConcurrentDictionary<string, DrException> missing,
-        IProgress<OperationMessage>? messages,
-        CancellationToken cancellation)
-    {
-        var failures = new ConcurrentDictionary<int, Exception>();
-        await Task.WhenAll(section.GroupBy(step => step.Node).Select(RunInOrderAsync)).ConfigureAwait(false);
-        if (!failures.IsEmpty)
-        {
-            ExceptionDispatchInfo.Throw(failures.MinBy(failure => failure.Key).Value);
-        }
-
-        async Task RunInOrderAsync(IEnumerable<DrPlanStep> steps)
-        {
-            foreach (var step in steps.TakeWhile(_ => failures.IsEmpty))
+            await Task.WhenAll(earlier).ConfigureAwait(false);
+            try
             {
-                try
-                {
-                    await RunOrSkipAsync(step, missing, messages, cancellation).ConfigureAwait(false);
-                }
-                catch (Exception error) when (error is DrException or OperationCanceledException)
-                {
-                    failures[section.IndexOf(step)] = error;
-                }
+                await (failures.IsEmpty ? RunOrSkipAsync(step, missing, messages, cancellation) : Task.CompletedTask)
+                    .ConfigureAwait(false);
+            }
+            catch (Exception error) when (error is DrException or OperationCanceledException)
+            {
+                failures[step.Id] = error;
             }
         }
     }

@@ -65,28 +65,12 @@ public sealed record DrPlan
     public required IReadOnlyList<DrPlanStep> Steps { get => field.Listed(); init; }
 
     /// <summary>
-    /// The sum of the expected durations of the steps, or null if one of them was never measured. Where nodes work in
-    /// parallel, the slowest one counts.
+    /// The sum of the expected durations of the steps, or null if one of them was never measured. Where steps run at
+    /// the same time, the slowest one counts.
     /// </summary>
     public TimeSpan? Expected =>
         Steps.Count > 0 && Steps.All(step => step.Expected is not null) ? Duration() : null;
 
-    private TimeSpan Duration()
-    {
-        var begin = TimeSpan.Zero;
-        var ends = new Dictionary<string, TimeSpan>(StringComparer.Ordinal);
-        foreach (var step in Steps)
-        {
-            if (!step.Parallel)
-            {
-                begin = ends.Values.Append(begin).Max();
-                ends.Clear();
-            }
-
-            var node = step.Node ?? "";
-            ends[node] = ends.GetValueOrDefault(node, begin) + (step.Expected ?? TimeSpan.Zero);
-        }
-
-        return ends.Values.Append(begin).Max();
-    }
+    private TimeSpan Duration() => StepOrder
+        .Follow<TimeSpan>(Steps, (step, ends) => ends.DefaultIfEmpty().Max() + step.Expected!.Value).Max();
 }

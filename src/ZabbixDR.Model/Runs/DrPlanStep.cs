@@ -47,6 +47,12 @@ public record DrPlanStep
     /// </summary>
     public bool Parallel { get; init; }
 
+    /// <summary>
+    /// The number of the step's lane, from 1; null if it has none. Consecutive lanes with rising numbers run at the
+    /// same time. The step after them waits for all of them.
+    /// </summary>
+    public int? Lane { get; init; }
+
     /// <summary>True if the step can be repeated safely after a failure.</summary>
     public bool Idempotent { get; init; }
 

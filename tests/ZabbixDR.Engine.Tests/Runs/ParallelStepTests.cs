@@ -47,13 +47,44 @@ public sealed class ParallelStepTests
         Assert.Equal(TimeSpan.FromSeconds(3), plan.Expected);
     }
 
-    private static RunExecutor ExecutorOf(Work work)
+    [Fact]
+    public async Task Lanes_run_at_the_same_time_on_one_node_and_the_next_step_waits_for_all()
+    {
+        var work = new Work { Together = ["a2", "a3"] };
+        DrPlanStep[] steps = [.. PlanSteps.SideBySide([Step("a1"), Step("a2")], [Step("a3"), Step("b1")]), Step("b2")];
+
+        await ExecutorOf(work, steps).RunAsync(null, CancellationToken.None);
+
+        Assert.Equal(("a1", "b2", 5), (work.Done.First(), work.Done.Last(), work.Done.Count));
+    }
+
+    [Fact]
+    public void Each_step_waits_for_the_one_before_it_in_its_lane_or_for_all_lanes_before_it()
     {
         DrPlanStep[] steps =
         [
-            .. PlanSteps.InParallel([Step("a1"), Step("a2"), Step("b1"), Step("b2")]),
-            Step("a3"),
+            Step("a1"),
+            .. PlanSteps.SideBySide([.. PlanSteps.InParallel([Step("a2"), Step("b1")]), Step("a3")], [], [Step("a4")]),
+            .. PlanSteps.SideBySide([Step("a5")], [null, Step("a6")]),
+            .. PlanSteps.SideBySide([Step("b2")], [null]),
         ];
+        List<string> waits = [];
+
+        var last = StepOrder.Follow<string>(steps, (step, earlier) =>
+        {
+            waits.Add($"{step.Id}:{string.Join(',', earlier)}");
+            return step.Id;
+        });
+
+        Assert.Equal(["a1:", "a2:a1", "b1:a1", "a3:a2,b1", "a4:a1", "a5:a3,a4", "a6:a3,a4", "b2:a5,a6"], waits);
+        Assert.Equal(["b2"], last);
+    }
+
+    private static RunExecutor ExecutorOf(Work work) =>
+        ExecutorOf(work, [.. PlanSteps.InParallel([Step("a1"), Step("a2"), Step("b1"), Step("b2")]), Step("a3")]);
+
+    private static RunExecutor ExecutorOf(Work work, DrPlanStep[] steps)
+    {
         var plan = RunExecutorTests.Plan("one", 0) with { Steps = steps };
         var (history, held) = (RunHistory.Begin(plan), new SimulatedWorld(1));
         return new RunExecutor(step => new StepWork(work, step.Id), history, new NoCopies(), held, Observe);

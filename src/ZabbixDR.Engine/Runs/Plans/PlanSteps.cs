@@ -14,4 +14,16 @@ internal static class PlanSteps
     /// <summary>Lets the nodes work at the same time. Each node does its steps in the given order.</summary>
     public static IEnumerable<DrPlanStep> InParallel(IEnumerable<DrPlanStep?> steps) =>
         steps.OfType<DrPlanStep>().Select((step, index) => step with { Parallel = index > 0 });
+
+    /// <summary>
+    /// Lets lists of steps run at the same time, whatever their nodes. A list may contain steps of
+    /// <see cref="InParallel"/>, but no further lanes.
+    /// </summary>
+    public static IEnumerable<DrPlanStep> SideBySide(params IEnumerable<DrPlanStep?>[] lanes)
+    {
+        var used = lanes.Select(lane => lane.OfType<DrPlanStep>().ToList()).Where(lane => lane.Count > 0).ToList();
+        return used is [var only]
+            ? only
+            : used.SelectMany((lane, index) => lane.Select(step => step with { Lane = index + 1 }));
+    }
 }
