@@ -4,8 +4,8 @@ namespace ZabbixDR.Help;
 
 /// <summary>
 /// Writes the help of a staged module from the documentation comments in the code: the MAML file for Get-Help, one
-/// page for each cmdlet, and the pages of the check ids and error ids. Also writes the description of the module's
-/// package, from the manifest.
+/// page for each cmdlet, and the pages of the output types, check ids and error ids. Also writes the description of
+/// the module's package, from the manifest.
 /// </summary>
 public static class HelpProgram
 {
@@ -40,6 +40,7 @@ public static class HelpProgram
             Directory.CreateDirectory(output);
             File.WriteAllText(Path.Combine(output, "checks.md"), ChecksPage.Of(checks), Utf8);
             File.WriteAllText(Path.Combine(output, "errors.md"), ErrorsPage.Of(comments), Utf8);
+            File.WriteAllText(Path.Combine(output, TypesPage.FileName), TypesPage.Of(cmdlets), Utf8);
             TopologyFiles.Write(Path.Combine(documentation, "ZabbixDR.Engine.dll"), output);
             Write(cmdlets, output);
             Nuspec.Of(manifest).Save(Path.Combine(output, "ZabbixDR.nuspec"));

@@ -39,8 +39,7 @@ public static class MarkdownPage
 
         foreach (var output in cmdlet.Outputs)
         {
-            page.Append(CultureInfo.InvariantCulture, $"\n### {output.Type}\n\n{output.Text}\n");
-            AppendProperties(page, output.Properties);
+            page.Append(CultureInfo.InvariantCulture, $"\n{TypesPage.Link(output)}: {output.Text}\n");
         }
 
         if (cmdlet.Related.Count > 0)
@@ -55,20 +54,6 @@ public static class MarkdownPage
     private static string Link(string name) => name.StartsWith("about_", StringComparison.Ordinal)
         ? $"`Get-Help {name}`"
         : $"[{name}]({name}.md)";
-
-    private static void AppendProperties(StringBuilder page, IReadOnlyList<OutputProperty> properties)
-    {
-        if (properties.Count > 0)
-        {
-            page.Append("\n| property | type | meaning |\n|---|---|---|\n");
-        }
-
-        foreach (var property in properties)
-        {
-            var text = string.Join(' ', property.Text.Paragraphs).Replace("|", "\\|", StringComparison.Ordinal);
-            page.Append(CultureInfo.InvariantCulture, $"| {property.Name} | {property.Type} | {text} |\n");
-        }
-    }
 
     private static string Facts(ParameterHelp parameter)
     {

@@ -4,7 +4,7 @@ using ZabbixDR.Tests.Hosting;
 
 namespace ZabbixDR.Tests.Help;
 
-/// <summary>The generated pages of the check ids, the error ids and the topology's keys.</summary>
+/// <summary>The generated pages of the check ids, the error ids, the topology's keys and the output types.</summary>
 public sealed partial class IdPageTests
 {
     private static readonly string s_root = ModuleSession.RepositoryRoot;
@@ -13,6 +13,7 @@ public sealed partial class IdPageTests
     [InlineData("checks.md")]
     [InlineData("errors.md")]
     [InlineData("topology-keys.md")]
+    [InlineData("types.md")]
     public void The_committed_page_is_the_one_that_the_code_gives(string page) => Assert.True(
         Generated(page) == File.ReadAllText(Path.Combine(s_root, "docs", "reference", page)),
         $"docs/reference/{page} is stale: dotnet build src/ZabbixDR -t:Stage writes it; commit it.");
