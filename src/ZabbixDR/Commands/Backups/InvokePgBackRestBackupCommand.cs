@@ -4,7 +4,7 @@ using ZabbixDR.Engine.Recovery.Targets;
 
 namespace ZabbixDR.Commands.Backups;
 
-/// <summary>Takes a backup of the PostgreSQL database and verifies it.</summary>
+/// <summary>Takes a backup of the PostgreSQL database, and checks that it is complete.</summary>
 /// <remarks>
 /// <para>Use it for scheduled backups and before risky changes. It finds the primary by asking PostgreSQL itself, runs
 /// pgBackRest there as the database user, and shows the progress. If the topology names a host for the repository,
