@@ -5,15 +5,13 @@
 .PARAMETER Task
     Build:   compile everything and stage the module into out/ZabbixDR.
     Package: make what users install, in out/package.
-    Test:    all tests but the extended suite, on three fresh labs. Needs root.
+    Test:    the tests that need no root and no lab, and are not slow.
     Demo:    the lab, and a first backup on it.
     Clean:   everything that a build made.
-.PARAMETER Quick
-    With Test: only the fast unit tests of the engine.
-.PARAMETER Unit
-    With Test: only the tests that need no lab and no root.
+.PARAMETER Lab
+    With Test: the rest of what CI runs, on fresh labs. Needs root.
 .PARAMETER All
-    With Test: the extended suite too. With labs it takes hours.
+    With Test: both, and the extended suite. Needs root, and takes hours.
 #>
 [CmdletBinding()]
 param(
@@ -21,16 +19,14 @@ param(
     [ValidateSet('Build', 'Package', 'Test', 'Demo', 'Clean')]
     [string] $Task = 'Build',
 
-    [switch] $Quick,
-
-    [switch] $Unit,
+    [switch] $Lab,
 
     [switch] $All
 )
 
 $ErrorActionPreference = 'Stop'
 $PSNativeCommandUseErrorActionPreference = $true
-if (($Quick -or $Unit -or $All) -and $Task -ne 'Test') { throw '-Quick, -Unit and -All belong to the task Test.' }
+if (($Lab -or $All) -and $Task -ne 'Test') { throw '-Lab and -All belong to the task Test.' }
 Push-Location $PSScriptRoot
 try {
     switch ($Task) {
@@ -40,7 +36,7 @@ try {
         }
         Package { dotnet build src/ZabbixDR -t:Package }
         Test {
-            $options = @(if ($Quick) { '--quick' }; if ($Unit) { '--unit' }; if ($All) { '--all' })
+            $options = @(if ($Lab) { '--lab' }; if ($All) { '--all' })
             dotnet run --project tests/ZabbixDR.Lab -- test @options
         }
         Demo { dotnet run --project tests/ZabbixDR.Lab -- demo }

@@ -1,4 +1,4 @@
-# The part of .ci/run that needs no lab.
+# The part of .ci/run that needs no lab: test, and what test --lab can run without one.
 name: CI
 
 on:

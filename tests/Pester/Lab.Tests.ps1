@@ -1,4 +1,4 @@
-# On the real cluster, inside its network: dotnet run --project tests/ZabbixDR.Lab -- test
+# On the real cluster, inside its network: dotnet run --project tests/ZabbixDR.Lab -- test --lab
 BeforeDiscovery {
     $topology = $env:ZABBIXDR_LAB_TOPOLOGY
 }

@@ -5,23 +5,9 @@ namespace ZabbixDR.Benchmarks;
 /// <summary>How long a contributor waits for an answer. It needs no lab.</summary>
 internal static class ContributorBenchmark
 {
-    private const double QuickGoal = 0.2;
     private const double EditGoal = 0.4;
     private const string Title = "string Title => \"";
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(20);
-
-    public static async Task<bool> QuickAsync(int rounds)
-    {
-        Console.WriteLine($"quick: test --quick, {rounds} pairs");
-        await Repository.BuildSolutionAsync(default);
-        return await CompareAsync(new Duel(Test("--unit"), Test("--quick")) { WarmsUp = false }, rounds, QuickGoal);
-
-        static Candidate Test(string option) => new(
-            $"test {option}", ["dotnet", "run", "--project", Repository.In("tests/ZabbixDR.Lab"), "--", "test", option])
-        {
-            Limit = s_limit,
-        };
-    }
 
     /// <summary>Changes the title of one check before each build. The files get their text back afterwards.</summary>
     public static async Task<bool> EditAsync(int rounds, string? other)
@@ -42,7 +28,7 @@ internal static class ContributorBenchmark
             {
                 Prepare = () => WriteAsync($"{Guid.NewGuid():N} "),
             };
-            return await CompareAsync(duel, rounds, EditGoal);
+            return await CompareAsync(duel, rounds);
         }
         finally
         {
@@ -60,12 +46,12 @@ internal static class ContributorBenchmark
         };
     }
 
-    private static async Task<bool> CompareAsync(Duel duel, int rounds, double goal)
+    private static async Task<bool> CompareAsync(Duel duel, int rounds)
     {
         var pairs = await duel.FightAsync(rounds);
         Duel.Row($"{duel.Base.Name}, s", pairs.Select(pair => pair.Base.Elapsed.TotalSeconds));
         Duel.Row($"{duel.Ours.Name}, s", pairs.Select(pair => pair.Ours.Elapsed.TotalSeconds));
         var ratio = Duel.Row("ratio", pairs.Select(pair => pair.Ours.Elapsed / pair.Base.Elapsed));
-        return Duel.Judge($"at most {goal:0.0} (median of the pairs)", ratio <= goal);
+        return Duel.Judge($"at most {EditGoal:0.0} (median of the pairs)", ratio <= EditGoal);
     }
 }

@@ -28,7 +28,7 @@ switch (args)
 if (args is ["--help"] or ["-h"])
 {
     Console.WriteLine("""
-        Measures the figures of docs/reference/benchmarks.md. Run as root. import, edit and quick need no lab.
+        Measures the figures of docs/reference/benchmarks.md. Run as root. import and edit need no lab.
         snapshot, snapshot-status and info need the lab's root tree (ZabbixDR.Lab up, once). readiness, report,
         first-command, configuration, recovery, distance, history, undo, undo-hosts, undo-values, search, wal-search,
         failover, site, cluster and ssh need a lab that is up: default, or the one that ZABBIXDR_LAB names. history,
@@ -89,7 +89,6 @@ foreach (var (name, run) in new (string, Func<int, Task<bool>>)[]
     ("info", InfoBenchmark.RunAsync),
     ("ssh", NodeBenchmark.RunAsync),
     ("edit", rounds => ContributorBenchmark.EditAsync(rounds, Option("--checkout"))),
-    ("quick", ContributorBenchmark.QuickAsync),
 })
 {
     if (only?.Contains(name, StringComparer.OrdinalIgnoreCase) ?? name != "size")

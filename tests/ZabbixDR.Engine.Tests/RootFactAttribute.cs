@@ -1,7 +1,9 @@
+using Xunit.v3;
+
 namespace ZabbixDR.Engine.Tests;
 
-/// <summary>A test that reads or writes files as root on this machine.</summary>
-public sealed class RootFactAttribute : FactAttribute
+/// <summary>A test that reads or writes files as root on this machine. Its trait puts it into test --lab.</summary>
+public sealed class RootFactAttribute : FactAttribute, ITraitAttribute
 {
     public RootFactAttribute()
     {
@@ -10,4 +12,6 @@ public sealed class RootFactAttribute : FactAttribute
             Skip = "only root can run it";
         }
     }
+
+    public IReadOnlyCollection<KeyValuePair<string, string>> GetTraits() => [new("Category", "Root")];
 }

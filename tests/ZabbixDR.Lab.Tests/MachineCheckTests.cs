@@ -11,7 +11,7 @@ public sealed class MachineCheckTests
 
     [Fact]
     public void One_error_names_all_that_is_missing_and_what_works_instead() => Assert.Matches(
-        "(?s)Arm64.*fedora 42.*sudo.*-t:Package.*test --unit",
+        "(?s)Arm64.*fedora 42.*sudo.*-t:Package.*-- test +the quick tests",
         Refusal(new(IsLinux: true, Architecture.Arm64, new("fedora", "42"), HasApt: false, IsRoot: false, 0)));
 
     [Fact]

@@ -32,7 +32,7 @@ internal static class Examples
         ["capture"] = ["capture", "capture --part site"],
         ["test"] =
         [
-            "test", "test --quick", "test --unit", "test --filter FullyQualifiedName~Snapshot", "test --all",
+            "test", "test --lab", "test --unit", "test --filter FullyQualifiedName~Snapshot", "test --all",
             "test --all --part 2/4", "test --unit --coverage", "test --generation colocated",
         ],
         ["chaos"] = ["chaos --seed 7", "chaos --seed 7 --failures 0 --faults 3", "chaos --single-server --seeds 1-9"],

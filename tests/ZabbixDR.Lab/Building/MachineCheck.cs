@@ -15,7 +15,7 @@ internal sealed record MachineCheck(
     private const long BytesOfTreeAndSavedState = 2 * Gigabyte;
 
     private const string Package = "  dotnet build src/ZabbixDR -t:Package                       the module";
-    private const string UnitTests = "  dotnet run --project tests/ZabbixDR.Lab -- test --unit     the unit tests";
+    private const string UnitTests = "  dotnet run --project tests/ZabbixDR.Lab -- test            the quick tests";
 
     public static MachineCheck Here => new(
         OperatingSystem.IsLinux(),

@@ -6,19 +6,19 @@ namespace ZabbixDR.Lab;
 /// <summary>The options of the command test, and which of them go together.</summary>
 internal static class TestCommand
 {
-    private static readonly Option<bool> Quick = new("--quick")
+    private static readonly Option<bool> OnLab = new("--lab")
     {
-        Description = "Only the engine's unit tests, without the simulations and other slow classes. Needs no root.",
+        Description = "The rest of CI: the tests on the lab, Pester, and the unit tests that are slow or need root.",
     };
 
     private static readonly Option<bool> UnitOnly = new("--unit")
     {
-        Description = "Only the tests that need no lab and no root.",
+        Description = "All tests that need no lab, including the slow ones and Pester.",
     };
 
     private static readonly Option<bool> All = new("--all")
     {
-        Description = "The extended suite too. With labs it takes hours.",
+        Description = "Both test and test --lab, and the extended suite. With labs it takes hours.",
     };
 
     private static readonly Option<bool> Exhaustive = new("--exhaustive")
@@ -59,30 +59,31 @@ internal static class TestCommand
     {
         var command = new Command(
             "test",
-            "Builds everything and runs all tests but the extended suite, those of the lab on three fresh labs "
+            "Builds and runs the tests that need no root and no lab, and are not slow. --lab uses three fresh labs "
                 + "named test, test2 and test3 (or --name). Without --generation, the second is the reference "
                 + "deployment. With --all, test3 begins as a colocated lab. "
                 + "test5 is a single server, and with --all then the old one. "
                 + "With --generation colocated, single or single-old, only the tests of that generation run.")
         {
-            Quick, UnitOnly, All, Exhaustive, Part, Coverage, Resume, Filter, generationName, ByCertificate,
+            OnLab, UnitOnly, All, Exhaustive, Part, Coverage, Resume, Filter, generationName, ByCertificate,
         };
-        command.Validators.Add(RefuseResumeWithFilter);
+        command.Validators.Add(RefuseConflicts);
         command.SetAction((parsed, cancellation) =>
         {
+            var scope = ScopeOf(parsed, generationName);
             var size = parsed.GetValue(All) ? TestSize.Extended : TestSize.Regular;
             var options = new TestOptions(
                 labName(parsed),
                 generation(parsed),
                 parsed.GetValue(ByCertificate),
-                parsed.GetValue(UnitOnly) || parsed.GetValue(Quick),
+                parsed.GetValue(UnitOnly) || scope == TestScope.Quick,
                 parsed.GetValue(Exhaustive) ? TestSize.Exhaustive : size,
                 parsed.GetValue(Filter))
             {
                 Resume = parsed.GetValue(Resume),
                 Part = parsed.GetValue(Part) is { } part ? TestPart.Parse(part) : null,
                 Coverage = parsed.GetValue(Coverage),
-                IsQuick = parsed.GetValue(Quick),
+                Scope = scope,
             }.ForItsGeneration().ForItsTests();
             if (options.Conflict is { } conflict) throw new LabException(conflict);
             if (!options.UnitOnly) MachineCheck.Here.RequireLabSupport();
@@ -91,8 +92,21 @@ internal static class TestCommand
         return command;
     }
 
-    private static void RefuseResumeWithFilter(CommandResult given)
+    // An option that names tests or a lab chooses among all tests.
+    private static TestScope ScopeOf(ParseResult parsed, Option generationName)
     {
+        if (parsed.GetValue(OnLab)) return TestScope.Rest;
+        Option[] choosing = [UnitOnly, All, Exhaustive, Coverage, Filter, generationName, ByCertificate];
+        return choosing.Any(option => parsed.GetResult(option) is { Implicit: false })
+            ? TestScope.Whole
+            : TestScope.Quick;
+    }
+
+    private static void RefuseConflicts(CommandResult given)
+    {
+        Option[] choosing = [UnitOnly, All, Exhaustive, Filter];
+        if (given.GetValue(OnLab) && choosing.Any(option => given.GetResult(option) is { Implicit: false }))
+            given.AddError("--unit, --all, --exhaustive and --filter choose the tests themselves. Leave out --lab.");
         if (given.GetValue(Resume) && given.GetValue(Filter) is not null)
             given.AddError("--resume chooses the tests itself. Leave out --filter or --resume.");
     }

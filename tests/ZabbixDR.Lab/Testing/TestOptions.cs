@@ -31,8 +31,7 @@ internal sealed record TestOptions(
 
     public bool Coverage { get; init; }
 
-    /// <summary>Whether only the engine's tests run, without the slow ones.</summary>
-    public bool IsQuick { get; init; }
+    public TestScope Scope { get; init; } = TestScope.Whole;
 
     /// <summary>The xunit suites that are built and run.</summary>
     public IReadOnlyList<string> Suites { get; private init; } =
@@ -41,8 +40,6 @@ internal sealed record TestOptions(
     /// <summary>Why these options do not go together; null if they do.</summary>
     public string? Conflict => this switch
     {
-        { IsQuick: true } and not { Size: TestSize.Regular, Generation: null, Resume: false, Coverage: false } =>
-            "--quick goes only with --filter",
         { Suites: [] } => $"no test of this run has a name that fits the filter {Filter}",
         { Part: not null, Size: TestSize.Regular } => "--part divides the extended suite: add --all",
         { Part: not null, Filter: not null } =>
@@ -83,16 +80,16 @@ internal sealed record TestOptions(
     /// <summary>Leaves out the suites in which no test is selected, and the lab if no suite needs it.</summary>
     public TestOptions ForItsTests()
     {
-        var suites = Suites.Take(IsQuick ? 1 : Suites.Count).Where(name => Filter is null
+        var suites = Suites.Where(name => Filter is null
             || TestFilter.MaySelect(Filter, TestFilter.SourcesOf(Repository.In($"tests/{name}")))).ToList();
         return this with { Suites = suites, UnitOnly = !suites.Intersect(XunitSuite.OnLab).Any() };
     }
 
     /// <summary>Names the options that decide what a result shows. A run resumes only its own kind.</summary>
-    public string Kind => Filter is not null || IsQuick
+    public string Kind => Filter is not null
         ? "filtered"
-        : $"{Size}{(UnitOnly ? "-unit" : "")}{(ByCertificate ? "-certificate" : "")}-{Generation?.Name ?? "default"}"
-            + PartSuffix;
+        : $"{Size}-{Scope.Name}{(UnitOnly ? "-unit" : "")}{(ByCertificate ? "-certificate" : "")}"
+            + $"-{Generation?.Name ?? "default"}{PartSuffix}";
 
     private string PartSuffix => Part is null ? "" : $"-part{Part.Number}of{Part.Count}";
 

@@ -42,7 +42,7 @@ internal sealed class TestRun
 
     private XunitSuite[] Suites => [.. _unitSuites, .. _labSuites];
 
-    private bool HasPester => _options is { Filter: null, Part: null, IsQuick: false };
+    private bool HasPester => _options is { Filter: null, Part: null } && _options.Scope != TestScope.Quick;
 
     private (string Name, Generation Generation)[] Labs => _options.Labs;
 
@@ -245,13 +245,15 @@ internal sealed class TestRun
     }
 
     private Task RunUnitAsync(XunitSuite suite) =>
-        !HasRegular || TryKeep(suite) ? Task.CompletedTask : RunAsync(suite, lab: null);
+        HasRegular && suite.Methods.Any(method => _options.Scope.WhyLeftOut(method) is null) && !TryKeep(suite)
+            ? RunAsync(suite, lab: null)
+            : Task.CompletedTask;
 
     private async Task RunAsync(XunitSuite suite, TwoSiteLab? lab)
     {
         List<string> conditions = [.. OfLab(lab)];
         if (_options.Filter is { } filter) conditions.Add(filter);
-        if (_options.IsQuick) conditions.Add($"Category!={TestMethod.SlowCategory}");
+        if (lab is null && _options.Scope.Condition is { } ofScope) conditions.Add(ofScope);
         if (!HasExtended || IsExtendedByClass) conditions.Add($"Category!={TestMethod.ExtendedCategory}");
         var title = Title(suite.Name, lab);
         var result = await _phases.RunAsync(title, () => suite.RunAsync(title, lab, conditions, lab is not null));
@@ -265,8 +267,8 @@ internal sealed class TestRun
         _kept.Add(part);
     }
 
-    private bool TryKeep(XunitSuite suite) => TryKeep(
-        _kept.Find(suite.Name, suite.Methods.Where(method => !method.IsExtended && WhyLeftOut(method) is null)));
+    private bool TryKeep(XunitSuite suite) => TryKeep(_kept.Find(
+        suite.Name, suite.Methods.Where(method => !method.IsExtended && WhyLeftOut(suite, method) is null)));
 
     private bool TryKeep(SuiteResult? earlier)
     {
@@ -339,23 +341,22 @@ internal sealed class TestRun
 
     private SuiteResult Account(string name) => Array.Find(Suites, suite => suite.Name == name) switch
     {
-        { } suite => Joined(name).Against(suite.Methods, WhyLeftOut),
-        _ when _options.IsQuick => SuiteResult.LeftOutWhole(name, "not part of --quick"),
+        { } suite => Joined(name).Against(suite.Methods, method => WhyLeftOut(suite, method)),
         _ when _options.Filter is not null => SuiteResult.LeftOutWhole(name, "not selected, and not built"),
-        _ => SuiteResult.LeftOutWhole(name, "needs a lab, and so test without --unit"),
+        _ => SuiteResult.LeftOutWhole(name, "needs a lab, and so test --lab"),
     };
 
     private SuiteResult AccountForPester() => HasPester
         ? Joined(PesterSuite.Name)
-        : SuiteResult.LeftOutWhole(PesterSuite.Name, "--quick, --filter and --part select xunit tests only");
+        : SuiteResult.LeftOutWhole(PesterSuite.Name, "part of test --lab");
 
     private SuiteResult Joined(string suite) => SuiteResult.Of(suite, [.. _parts.Where(part => part.Name == suite)]);
 
-    private string? WhyLeftOut(TestMethod method)
+    private string? WhyLeftOut(XunitSuite suite, TestMethod method)
     {
         if (!IsInPart(method)) return LeftOutTest.OtherPart;
-        if (_options.IsQuick && (method.IsSlow || method.IsExtended)) return LeftOutTest.Slow;
         if (method.IsExtended && !HasExtended) return LeftOutTest.Extended;
+        if (_unitSuites.Contains(suite) && _options.Scope.WhyLeftOut(method) is { } reason) return reason;
         if (method.Generation is { } only && AllLabs.All(lab => ExtendedPile.TraitOf(lab.Generation) != only))
             return LeftOutTest.OtherGeneration;
         return _options.Filter is null ? null : LeftOutTest.Filtered;

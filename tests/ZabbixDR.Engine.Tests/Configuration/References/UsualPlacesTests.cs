@@ -35,6 +35,7 @@ public sealed class UsualPlacesTests
         """;
 
     [OverlayFact]
+    [Trait("Category", "Root")]
     public async Task The_search_finds_what_Zabbix_needs_in_the_usual_places_and_nothing_of_the_hosts_identity()
     {
         await using var host = new LocalRebuild();

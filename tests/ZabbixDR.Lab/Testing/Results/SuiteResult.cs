@@ -7,7 +7,8 @@ internal sealed record LeftOutTest(string Class, string Reason)
     public const string OtherGeneration = "for a lab of another generation";
     public const string Filtered = "not matched by the filter";
     public const string OtherPart = "in another part, or among the tests of CI";
-    public const string Slow = "that are slow: test --unit runs those of CI";
+    public const string NotQuick = "that are slow or need root, which test --lab runs";
+    public const string Quick = "that test runs without --lab";
 }
 
 /// <summary>The results of a suite, or of a part of it.</summary>

@@ -15,8 +15,11 @@ internal sealed record TestMethod(string Name, bool IsExtended = false, string? 
     /// <summary>The value of the trait Category that marks the extended suite.</summary>
     public const string ExtendedCategory = "Extended";
 
-    /// <summary>The value of the trait Category for the unit tests that --quick leaves out.</summary>
+    /// <summary>The value of the trait Category for the unit tests that take several seconds.</summary>
     public const string SlowCategory = "Slow";
+
+    /// <summary>The value of the trait Category for the unit tests that need root. RootFact gives it too.</summary>
+    public const string RootCategory = "Root";
 
     /// <summary>The trait of an extended class that takes about five minutes or more: roughly how many.</summary>
     public const string MinutesTrait = "Minutes";
@@ -34,6 +37,8 @@ internal sealed record TestMethod(string Name, bool IsExtended = false, string? 
     public bool MostlyWaits { get; init; }
 
     public bool IsSlow { get; init; }
+
+    public bool NeedsRoot { get; init; }
 
     /// <summary>Its class, with the namespace.</summary>
     public string FullClass => Name[..Math.Max(Name.LastIndexOf('.'), 0)];
@@ -64,6 +69,8 @@ internal sealed record TestMethod(string Name, bool IsExtended = false, string? 
             Minutes = int.Parse(traits[MinutesTrait].FirstOrDefault("0"), CultureInfo.InvariantCulture),
             MostlyWaits = traits["Load"].Contains(WaitingLoad),
             IsSlow = traits["Category"].Contains(SlowCategory),
+            NeedsRoot = traits["Category"].Contains(RootCategory)
+                || method.CustomAttributes.Any(attribute => attribute.AttributeType.Name == "RootFactAttribute"),
         };
     }
 

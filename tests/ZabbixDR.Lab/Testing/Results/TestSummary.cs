@@ -66,7 +66,8 @@ internal sealed class TestSummary(IReadOnlyList<SuiteResult> suites)
         foreach (var reason in all.GroupBy(one => one.Test.Reason))
         {
             yield return $"{reason.Count()} test {(reason.Count() == 1 ? "method" : "methods")} {reason.Key}";
-            if (reason.Key is LeftOutTest.Filtered or LeftOutTest.OtherPart or LeftOutTest.Slow) continue;
+            if (reason.Key is LeftOutTest.Filtered or LeftOutTest.OtherPart) continue;
+            if (reason.Key is LeftOutTest.Quick or LeftOutTest.NotQuick) continue;
             foreach (var suite in reason.GroupBy(one => one.Suite))
             {
                 var classes = suite.CountBy(one => one.Test.Class).OrderBy(one => one.Key, StringComparer.Ordinal);
