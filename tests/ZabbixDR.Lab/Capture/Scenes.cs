@@ -6,11 +6,6 @@ internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, Cance
     /// <summary>The part that runs on a single server. The others run on a cluster.</summary>
     public const string SingleServerPart = "single-server";
 
-    private const string SingleServer = "docs/guide/single-server.md";
-    private const string Start = "docs/guide/getting-started.md";
-    private const string Steps = "docs/guide/single-steps.md";
-    private const string SiteLost = "docs/recovery/site-lost.md";
-    private const string Failover = "Invoke-DrFailover -To B -Fenced A";
     private const string HostsScript = "tests/ZabbixDR.Lab/Capture/change-hosts.ps1";
 
     // The lab's PowerShell belongs to no package, and its storage looks like a disk of the host.
@@ -34,13 +29,10 @@ internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, Cance
 
     public static OrderedDictionary<string, Func<Scenes, Task>> Parts { get; } = new()
     {
-        [SingleServerPart] = scenes => scenes.ProtectAndRecoverServerAsync(),
+        [SingleServerPart] = scenes => scenes.KeepBackupAsync(),
         ["start"] = scenes => scenes.GetStartedAsync(),
-        ["data"] = scenes => scenes.DeleteDataAsync(),
-        ["point-in-time"] = scenes => scenes.RecoverDatabaseAsync(),
-        ["etcd"] = scenes => scenes.LoseEtcdDataAsync(),
+        ["data"] = scenes => scenes.FindMistakeAsync(),
         ["site"] = scenes => scenes.LoseSiteAsync(),
-        ["rebuild"] = scenes => scenes.RebuildSiteAsync(),
     };
 
     /// <summary>Makes a cluster ready, as the demo does. A single server gets only PowerShell and the module.</summary>
@@ -62,29 +54,25 @@ internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, Cance
         _archiveIsOldEnough = Task.Delay(TimeSpan.FromMinutes(1), cancellation);
     }
 
-    private async Task ProtectAndRecoverServerAsync()
+    private async Task KeepBackupAsync()
     {
         await phases.RunAsync("discovery", () => _terminal.TypeAsync("New-DrTopology ./zabbixdr.yaml -FromNode local"));
         EditTopology(text => text.Replace("\nconfiguration:\n", LabOnlySettings, StringComparison.Ordinal));
-        await ShowAsync("Initialize-DrDeployment /mnt/backup/pgbackrest -RepositorySite external", SingleServer);
-        await ShowAsync("Invoke-PgBackRestBackup -Type Full", Steps);
-        await ShowAsync("Invoke-PgRestoreDrill", Steps);
+        await phases.RunAsync("set-up", () => _terminal.TypeAsync(
+            "Initialize-DrDeployment /mnt/backup/pgbackrest -RepositorySite external"));
 
         EditTopology(text => text.Replace("{ full: 4 }", "{ full: 4, keep: true }", StringComparison.Ordinal));
         await phases.RunAsync("a retention that keeps backups", () => _terminal.TypeAsync(
             "Install-PgBackRestConfiguration -Merge; Install-DrSchedule; Backup-DrConfiguration"));
         await ShowAsync(
             "Invoke-PgBackRestBackup Full -KeepUntil 2030-06-30 -KeepReason 'Before the upgrade'",
-            "docs/guide/keeping-backups.md");
-
-        await FaultScript.OfData(lab).CallAsync(lab.Plan.FirstServer.Name, "damage_control_file", null, cancellation);
-        await ShowAsync("Get-DrScenario", "README.md", SingleServer);
+            "docs/guide/backups.md");
     }
 
     private async Task GetStartedAsync()
     {
         await phases.RunAsync("restore drill", () => _terminal.TypeAsync("Invoke-PgRestoreDrill"));
-        await ShowAsync("Test-DrReadiness -Summary", Start);
+        await ShowAsync("Test-DrReadiness -Summary", "docs/guide/getting-started.md");
         await _terminal.TypeAsync("Export-DrReport ./report.html");
         await Prerequisites.EnsureBrowserAsync(phases, cancellation);
         await phases.RunAsync("picture of the report", () => new ExternalCommand(
@@ -96,46 +84,14 @@ internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, Cance
         }.RunCheckedAsync(cancellation));
     }
 
-    private async Task DeleteDataAsync()
+    private async Task FindMistakeAsync()
     {
         await lab.Edge.StartAsync(phases, cancellation);
         await InZabbixAsync("Create");
         await _archiveIsOldEnough;
         await InZabbixAsync("Delete");
         await ShowAsync("Find-PgRecoveryTarget -After 1m -User Admin -ArchiveWal", "docs/recovery/data-deleted.md");
-        await ShowAsync("Restore-ZabbixHost web01", "docs/recovery/restore-host.md");
-
-        await InZabbixAsync("Disable");
-        await ShowAsync(
-            "$mistake = Find-PgRecoveryTarget -After 1m -User Admin -All -ArchiveWal", "docs/recovery/undo-change.md");
-
-        await lab.QueryAsync(await lab.LeaderAsync(cancellation), "zabbix", $"DROP TABLE {Demo.Table}", cancellation);
-        await ShowAsync(
-            "$mistake = Find-PgRecoveryTarget -After 1m -ExcludeHousekeeping -ArchiveWal",
-            "docs/recovery/restore-table.md");
-    }
-
-    private async Task RecoverDatabaseAsync()
-    {
-        await lab.Edge.StartAsync(phases, cancellation);
-        await InZabbixAsync("Create");
-        await _archiveIsOldEnough;
-        await InZabbixAsync("Delete");
-        await ShowAsync(
-            "$mistake = Find-PgRecoveryTarget -After 1m -Name web01 -ArchiveWal", "docs/recovery/point-in-time.md");
         await lab.Edge.StopAsync(cancellation);
-        await lab.WaitHealthyAsync(cancellation: cancellation);
-    }
-
-    private async Task LoseEtcdDataAsync()
-    {
-        var data = $"{lab.HostPaths.EtcdData}/member";
-        await Task.WhenAll(lab.Plan.WithRole(LabPlan.EtcdRole).Select(member => lab.ExecCheckedAsync(
-            member.Name,
-            ["sh", "-c", """systemctl kill -s KILL etcd; systemctl stop etcd; rm -r "$0" """, data],
-            cancellation: cancellation)));
-        await ShowAsync("Restore-EtcdSnapshot -Fresh", "docs/recovery/etcd-data-lost.md");
-        await lab.WaitHealthyAsync(cancellation: cancellation);
     }
 
     private async Task LoseSiteAsync()
@@ -144,23 +100,7 @@ internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, Cance
 
         // By then the standby has noticed, as it has when a person looks.
         await Task.Delay(TimeSpan.FromSeconds(30), cancellation);
-        await ShowAsync("Get-DrScenario", SiteLost);
-        await ShowAsync(Failover, SiteLost);
-    }
-
-    private async Task RebuildSiteAsync()
-    {
-        // Without the part before this one, the site still runs.
-        if (lab.IsRunning("pg-siteA"))
-        {
-            await lab.KillAsync("A", cancellation);
-            await phases.RunAsync("failover", () => _terminal.TypeAsync(Failover));
-        }
-
-        await phases.RunAsync("new hosts at site A", () => lab.ReplaceAsync("A", cancellation));
-        await ShowAsync("Restore-DrSite A", "docs/recovery/host-lost.md");
-        await lab.WaitHealthyAsync(cancellation: cancellation);
-        await ShowAsync("Invoke-DrSwitchback A", SiteLost);
+        await ShowAsync("Get-DrScenario", "README.md", "docs/recovery/site-lost.md");
     }
 
     private void EditTopology(Func<string, string> edit)

@@ -1,5 +1,5 @@
-# Changes the hosts web01 to web03 through Zabbix's API, so that its audit log has the change.
-param([ValidateSet('Create', 'Disable', 'Delete')] [string] $Action, [string] $Frontend)
+# Creates or deletes the hosts web01 to web03 through Zabbix's API, so that its audit log has the change.
+param([ValidateSet('Create', 'Delete')] [string] $Action, [string] $Frontend)
 
 function Invoke-Api([string] $Method, $Parameters, [hashtable] $Headers = @{}) {
     $body = ConvertTo-Json @{ jsonrpc = '2.0'; id = 1; method = $Method; params = $Parameters } -Depth 5
@@ -21,6 +21,5 @@ switch ($Action) {
         $hosts = $names | ForEach-Object { @{ host = $_; groups = @(@{ groupid = '2' }); templates = $links } }
         Invoke-Api host.create $hosts $login
     }
-    Disable { Invoke-Api host.update @($ids | ForEach-Object { @{ hostid = $_; status = 1 } }) $login }
     Delete { Invoke-Api host.delete $ids $login }
 }
