@@ -65,7 +65,7 @@ internal sealed class PipelineHosts(TwoSiteLab lab) : IAsyncDisposable
         PowerShell($"$null = Connect-DrDeployment /etc/zabbixdr/zabbixdr.yaml; {commands}"),
         s_limit);
 
-    /// <summary>Runs the gate on the agent, as docs/guide/ci.md does.</summary>
+    /// <summary>Runs the gate on the agent, as docs/guide/operating.md does.</summary>
     /// <param name="ids">The ids of the checks.</param>
     /// <returns>The exit code, and the test cases of the JUnit file.</returns>
     public async Task<(int ExitCode, IReadOnlyList<GateCase> Cases)> GateAsync(string ids = "*")

@@ -55,7 +55,7 @@ public sealed partial class PackageTests : IDisposable
         var linked = Directory.GetFiles(folder).SelectMany(page => LinkedFile().Matches(File.ReadAllText(page)))
             .Select(link => link.Value).ToList();
 
-        Assert.Contains("../reference/storage.md", linked);
+        Assert.Contains("../guide/storage.md", linked);
         Assert.All(linked, file => Assert.True(File.Exists(Path.Combine(folder, file)), file));
     }
 

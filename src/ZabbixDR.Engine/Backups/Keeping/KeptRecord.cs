@@ -6,7 +6,7 @@ namespace ZabbixDR.Engine.Backups.Keeping;
 /// <summary>
 /// What the nodes know of the kept sets. pgBackRest drops a missing set from backup.info, and the storage cannot report
 /// its own loss. The module and common-jobs.sh only append lines, and the newest line on a topic counts, on any node.
-/// docs/reference/pgbackrest.md has the format.
+/// docs/guide/backups.md has the format.
 /// </summary>
 internal sealed partial class KeptRecord
 {

@@ -176,7 +176,7 @@ public sealed partial class RecoveredDataTests(LabFixture fixture, ITestOutputHe
     [Fact]
     public async Task The_page_about_an_upgrade_leads_back_to_the_old_schema()
     {
-        var page = await File.ReadAllTextAsync(Repository.In("docs/recovery/zabbix-upgrade.md"));
+        var page = await File.ReadAllTextAsync(Repository.In("docs/guide/zabbix-upgrade.md"));
         var halves = page[page.IndexOf("### 2. ", StringComparison.Ordinal)..].Split("\n## Roll back\n");
         var version = await ZabbixAsync("SELECT mandatory FROM dbversion");
 
