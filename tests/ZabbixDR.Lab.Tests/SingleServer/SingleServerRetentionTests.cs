@@ -3,29 +3,29 @@ namespace ZabbixDR.Lab.Tests;
 /// <summary>An outdated topology and an outdated archive, on a repository without kept backups.</summary>
 [Trait(TestRun.GenerationTrait, "single")]
 [Trait("Category", "Extended")]
-[Trait(TestMethod.MinutesTrait, "3")]
-public sealed class SingleServerRetentionTests(LabFixture fixture) : SingleServerRebuildChain(fixture)
+[Trait(TestMethod.MinutesTrait, "6")]
+public sealed partial class SingleServerRetentionTests(LabFixture fixture) : SingleServerRebuildChain(fixture)
 {
     private const string Unattended = "$ConfirmPreference = 'High';";
-    private const string File = "/etc/pgbackrest.conf";
+    private const string Settings = "/etc/pgbackrest.conf";
 
     [Fact]
     public async Task No_installation_and_no_restore_of_the_configuration_costs_a_backup()
     {
         BeginBackups();
         var archive = $"-ArchivePath {Assert.Single(Run("Backup-DrConfiguration").As<DrConfigurationBackup>()).Path}";
-        await ShellAsync($"sed -i 's/retention-full=2/retention-full=12/' {File}");
+        await ShellAsync($"sed -i 's/retention-full=2/retention-full=12/' {Settings}");
         Run("1..3 | ForEach-Object { Invoke-PgBackRestBackup Full }");
         var sets = Labels();
 
         await InstallWithOutdatedTopologyAsync(sets);
         await AddWeeklyToMonthlyBackupsAsync();
 
-        Run($"Restore-DrConfiguration -Path {File} {archive}");
+        Run($"Restore-DrConfiguration -Path {Settings} {archive}");
         Assert.Equal("12", await RetentionAsync());
 
-        await ShellAsync($"rm {File}");
-        var restore = Assert.Single(Run($"Restore-DrConfiguration -Path {File} {archive}").As<DrRun>());
+        await ShellAsync($"rm {Settings}");
+        var restore = Assert.Single(Run($"Restore-DrConfiguration -Path {Settings} {archive}").As<DrRun>());
         Assert.Contains(restore.ToDo, text => text.Contains("Check pgbackrest.retention", StringComparison.Ordinal));
         Assert.Equal("9999999", await RetentionAsync());
 
@@ -65,10 +65,10 @@ public sealed class SingleServerRetentionTests(LabFixture fixture) : SingleServe
         }
 
         // A host with the file of the package can read the repository only with the new one.
-        await ShellAsync($"cp -p {File} /root/pgbackrest.conf; echo '[global]' >{File}");
+        await ShellAsync($"cp -p {Settings} /root/pgbackrest.conf; echo '[global]' >{Settings}");
         Run($"{Unattended} Install-PgBackRestConfiguration");
         Assert.Equal("9999999", await RetentionAsync());
-        await ShellAsync($"mv /root/pgbackrest.conf {File}");
+        await ShellAsync($"mv /root/pgbackrest.conf {Settings}");
 
         // With keep, the commands and the jobs have the topology's retention on their command lines.
         ChangeTopology(text => text.Replace("full: 2\n", "full: 2\n    keep: true\n"));
@@ -92,5 +92,5 @@ public sealed class SingleServerRetentionTests(LabFixture fixture) : SingleServe
         [.. Run("Get-PgBackRestBackup").As<PgBackRestBackup>().OrderBy(set => set.StoppedAt).Select(set => set.Label)];
 
     private async Task<string> RetentionAsync() =>
-        (await ShellAsync($"sed -n 's/^repo1-retention-full=//p' {File}")).Trim();
+        (await ShellAsync($"sed -n 's/^repo1-retention-full=//p' {Settings}")).Trim();
 }
