@@ -1,0 +1,62 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+using System.Globalization;
+
+namespace ZabbixDR.Lab;
+
+/// <summary>What an action costs the hosts of a lab. Other work on this machine does not count.</summary>
+/// <param name="Sent">The names of the commands that a module in this process has sent to its nodes.</param>
+/// <param name="Processes">The processes and threads that the hosts have started, less those of idle hosts.</param>
+public sealed record HostLoad(IReadOnlyCollection<string> Sent, int Processes)
+{
+    private static readonly TimeSpan s_idleTime = TimeSpan.FromSeconds(2);
+
+    public int Commands => Sent.Count;
+
+    /// <summary>Measures the hosts that run before the action. None of them may be powered off during it.</summary>
+    public static async Task<HostLoad> OfAsync(TwoSiteLab lab, Func<Task> action)
+    {
+        var hosts = lab.Hosts.Select(host => host.Name).Where(lab.IsRunning).ToList();
+        var idle = await CountAsync(lab, hosts, () => Task.Delay(s_idleTime));
+
+        var sent = new ConcurrentQueue<string>();
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (counter, self) =>
+        {
+            if (counter.Name == "zabbixdr.commands") self.EnableMeasurementEvents(counter);
+        };
+        listener.SetMeasurementEventCallback<int>((_, _, tags, _) => sent.Enqueue($"{tags[0].Value}"));
+        listener.Start();
+        var busy = await CountAsync(lab, hosts, action);
+        return new HostLoad([.. sent], busy.Started - (int)(idle.Started * (busy.Time / idle.Time)));
+    }
+
+    /// <summary>The counts, and the most frequent commands.</summary>
+    public override string ToString() => $"{Commands} commands, {Processes} processes and threads" + string.Concat(
+        Sent.CountBy(name => name).OrderByDescending(one => one.Value).Take(20)
+            .Select(one => $"\n{one.Value,5} {one.Key}"));
+
+    private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+
+    // Each host has a PID namespace, which gives each new process and thread the next number.
+    private static async Task<(int Started, TimeSpan Time)> CountAsync(
+        TwoSiteLab lab, List<string> hosts, Func<Task> action)
+    {
+        var before = await Task.WhenAll(hosts.Select(ReadAsync));
+        var clock = Stopwatch.StartNew();
+        await action();
+        var after = await Task.WhenAll(hosts.Select(ReadAsync));
+
+        // The reader has taken a number too.
+        var started = before.Zip(after, (one, two) => ((two.Last - one.Last + two.Limit) % two.Limit) - 1).Sum();
+        return (started, clock.Elapsed);
+
+        async Task<(int Last, int Limit)> ReadAsync(string host)
+        {
+            var outcome = await lab.ExecCheckedAsync(host, "cat", "/proc/loadavg", "/proc/sys/kernel/pid_max");
+            var words = outcome.Output.Split([' ', '\n']);
+            return (Number(words[4]), Number(words[5]));
+        }
+    }
+}
