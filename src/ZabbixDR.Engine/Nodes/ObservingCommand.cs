@@ -20,6 +20,12 @@ public sealed record ObservingCommand : NodeCommand
     /// <summary>Whether one answer serves a whole look (<see cref="SharedReads"/>), as that of a file does.</summary>
     internal bool IsSteady { get; init; }
 
+    /// <summary>
+    /// Whether it usually takes milliseconds, and leaves no process behind. Such commands run in turn, which saves
+    /// three processes each. One that hangs delays the others by up to a second, and is started a second time.
+    /// </summary>
+    internal bool IsQuick { get; init; }
+
     /// <summary>Whether it collects <see cref="PeerEvidence"/>, so that its own failure needs none.</summary>
     internal bool IsForPeer { get; init; }
 }

@@ -95,6 +95,7 @@ internal sealed record ServiceReading(NodeRole Role, string Unit, string ActiveS
     {
         var command = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", .. units.Select(unit => unit.Name)])
         {
+            IsQuick = true,
             Title = "a script that prints the state of the services",
         };
         var lines = units.Count == 0 ? [] : (await node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines;

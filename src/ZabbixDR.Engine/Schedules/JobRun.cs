@@ -38,6 +38,7 @@ internal sealed record JobRun(DateTimeOffset? Started, DrScheduleResult Result, 
     {
         var command = new ObservingCommand("sh", ["-c", Script, "sh", .. units.Select(LogOf)])
         {
+            IsQuick = true,
             Title = "a script that reads how the last scheduled jobs ended",
         };
         var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);

@@ -24,6 +24,7 @@ internal static partial class KeepingJobs
         var path = new JobPrograms(deployment).PathOn(new ScheduledHost(node, [], IsManagement: false));
         var read = new ObservingCommand("sh", "-c", "[ ! -e \"$1\" ] || cat -- \"$1\"", "sh", path)
         {
+            IsQuick = true,
             Title = $"cat {path}",
         };
         var program = (await node.RunAsync(read, cancellation).ConfigureAwait(false)).Output;

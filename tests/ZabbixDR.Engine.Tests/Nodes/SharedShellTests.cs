@@ -212,6 +212,74 @@ public sealed class SharedShellTests : IAsyncLifetime
         Assert.Equal(("alone", 2), (result.Output, transport.Started));
     }
 
+    [Fact]
+    public async Task Quick_commands_and_others_keep_their_outputs_apart()
+    {
+        var numbers = Enumerable.Range(1, 20).ToList();
+
+        var results = await Task.WhenAll(numbers.Select(number =>
+            RunAsync(Script($"seq -f {number}-%g 20000; echo e{number} >&2") with { IsQuick = number % 2 == 0 })));
+
+        Assert.Equal(1, _transport.Started);
+        Assert.All(numbers.Zip(results), one =>
+        {
+            Assert.Equal(Enumerable.Range(1, 20000).Select(line => $"{one.First}-{line}"), one.Second.Lines);
+            Assert.Equal($"e{one.First}\n", one.Second.Error);
+        });
+    }
+
+    [Fact]
+    public async Task Quick_commands_start_no_process_but_their_own()
+    {
+        var parent = Script("echo $PPID") with { IsQuick = true };
+
+        Assert.Equal((await RunAsync(parent)).Output, (await RunAsync(parent)).Output);
+    }
+
+    [Fact]
+    public async Task A_quick_command_has_its_bytes_and_its_secret_to_itself()
+    {
+        var content = Enumerable.Range(0, 600).Select(number => (byte)number).ToArray();
+        using var input = new MemoryStream(content);
+        var command = Script("cat; printf %s \"$WORD\"; exit 3") with { IsQuick = true, AcceptedExitCodes = [3] };
+        var secrets = new Dictionary<string, Secret> { ["WORD"] = new("it's $ecret") };
+
+        var result = await RunAsync(command with { Input = input, Environment = secrets });
+
+        Assert.Equal([.. content, .. "it's $ecret"u8], result.Bytes.ToArray());
+        Assert.Equal(("", 1), ((await RunAsync(command)).Output, _transport.Started));
+    }
+
+    [Fact]
+    public async Task A_quick_command_that_hangs_holds_up_no_other_for_long_and_ends_when_it_is_abandoned()
+    {
+        var file = Path.Combine(_folder.FullName, "pids");
+        using var stop = new CancellationTokenSource();
+        var hanging = _node.RunAsync(
+            Script($"echo part; echo $$ >>{file}; exec sleep 600") with { IsQuick = true }, stop.Token);
+        await RunAsync(Script($"until [ -s {file} ]; do sleep 0.05; done"));
+
+        var answer = await RunAsync(new("echo", "behind") { IsQuick = true });
+        await stop.CancelAsync();
+
+        Assert.Equal("behind\n", answer.Output);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => hanging);
+        var gone = Script(
+            $"for one in $(cat {file}); do while grep -qs '^State:.[^Z]' /proc/$one/status; do sleep 0.05; done; done");
+        Assert.Equal(0, (await RunAsync(gone)).ExitCode);
+    }
+
+    [Fact]
+    public async Task A_quick_command_runs_again_if_its_answer_is_cut_short()
+    {
+        var file = Path.Combine(_folder.FullName, "once");
+        var once = $"[ -e {file} ] || {{ : >{file}; kill -s KILL $PPID; exit; }}";
+
+        var result = await RunAsync(Script($"echo first; {once}; echo second") with { IsQuick = true });
+
+        Assert.Equal("first\nsecond\n", result.Output);
+    }
+
     private static ObservingCommand Script(string text) => new("sh", "-c", text);
 
     private Task<CommandResult> RunAsync(ObservingCommand command) => _node.RunAsync(command, CancellationToken.None);

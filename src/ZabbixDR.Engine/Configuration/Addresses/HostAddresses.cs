@@ -19,7 +19,11 @@ internal sealed partial record HostAddresses(
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<HostAddresses> ReadAsync(INode node, CancellationToken cancellation)
     {
-        var command = new ObservingCommand("sh", "-c", Script) { Title = "a script that lists the host's addresses" };
+        var command = new ObservingCommand("sh", "-c", Script)
+        {
+            Title = "a script that lists the host's addresses",
+            IsQuick = true,
+        };
         return Parse((await node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines);
     }
 

@@ -27,6 +27,7 @@ internal sealed record PathProbe(
         {
             var command = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", .. batch])
             {
+                IsQuick = true,
                 User = source.User,
                 Title = "a script that looks for configuration files",
             };

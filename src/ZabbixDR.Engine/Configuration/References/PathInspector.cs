@@ -30,6 +30,7 @@ internal sealed class PathInspector(INode node, IEnumerable<string> storage)
         var length = input.Length.ToString(CultureInfo.InvariantCulture);
         var command = new ObservingCommand("sh", "-c", s_script, "zabbixdr", length, $"|{string.Join('|', storage)}|")
         {
+            IsQuick = true,
             User = "root",
             Input = input,
             TimeLimit = TimeSpan.FromMinutes(1),

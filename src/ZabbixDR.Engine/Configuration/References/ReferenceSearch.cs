@@ -216,6 +216,7 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
                 .Select(path => $"--exclude={path}");
             var du = new ObservingCommand("du", ["-sb", $"--threshold={LargestFolder}", .. excluded, "--", folder])
             {
+                IsQuick = true,
                 User = source.User,
                 AcceptedExitCodes = [0, 1],
             };
@@ -325,6 +326,7 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
             // find exits with 1 if a path is missing, or if no line fits.
             var command = new ObservingCommand("sh", ["-c", s_read, "zabbixdr", .. options, .. batch])
             {
+                IsQuick = true,
                 User = source.User,
                 AcceptedExitCodes = [0, 1],
                 Title = "a script that reads which files the configuration names",

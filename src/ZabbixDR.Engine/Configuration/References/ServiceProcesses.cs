@@ -18,6 +18,7 @@ internal sealed partial record ServiceProcesses(string Unit)
     {
         var command = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", .. units])
         {
+            IsQuick = true,
             User = "root",
             Title = "a script that lists the files of the running services",
         };

@@ -30,6 +30,7 @@ internal sealed record HostServices(
         var services = wanted.Known.Select(service => string.Join(' ', service.Files!.Prepend(service.Unit)));
         var command = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", wanted.UnitFolder, .. services])
         {
+            IsQuick = true,
             User = topology.Postgres?.MonitorUser is null ? "root" : null,
             Title = "a script that lists the enabled services",
         };

@@ -45,6 +45,7 @@ internal sealed class NodeInventory
     {
         var command = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", .. patterns])
         {
+            IsQuick = true,
             Title = "a script that reads the module's files",
             AcceptedExitCodes = [0, 1, 2, 126, 127],
         };

@@ -29,6 +29,7 @@ public sealed record DiskSpace(string Path, string MountPoint, long? Size, long?
     {
         var command = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", .. paths])
         {
+            IsQuick = true,
             User = user,
             Title = "a script that prints the free disk space",
         };

@@ -26,7 +26,7 @@ public static class NodeProbe
         var clock = ElapsedTimer.StartNew();
         try
         {
-            var command = new ObservingCommand("sh", "-c", Script);
+            var command = new ObservingCommand("sh", "-c", Script) { IsQuick = true };
             var lines = (await node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines;
             if (lines[2] == "hidden")
             {

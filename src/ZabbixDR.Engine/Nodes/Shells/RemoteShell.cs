@@ -1,5 +1,5 @@
+using System.Security.Cryptography;
 using ZabbixDR.Engine.Nodes.Processes;
-using ZabbixDR.Engine.Nodes.Streams;
 
 namespace ZabbixDR.Engine.Nodes.Shells;
 
@@ -9,24 +9,29 @@ internal sealed class RemoteShell : IAsyncDisposable
     // It outlasts most steps on other nodes, so that an outage does not begin with new shells. But a question may wait
     // for the user for hours, and no shell of root's stays open for that.
     private static readonly TimeSpan s_idleLimit = TimeSpan.FromMinutes(2);
-    private static readonly string s_functions = NodeScript.Read("shell-jobs.sh") + "\n";
+    private static readonly TimeSpan s_stall = TimeSpan.FromSeconds(0.5);
+    private static readonly string s_functions = NodeScript.Read("shell-jobs.sh");
     private static readonly ObservingCommand s_starter =
         new("sh", "-c", NodeScript.Read("start-shell.sh")) { Title = "a shell" };
 
     private readonly Dictionary<int, ShellJob> _jobs = [];
     private readonly TaskCompletionSource<bool> _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _end = new();
+    private readonly ShellOutput _output;
     private readonly ITimer _idle;
     private readonly Task _serving;
     private Stream _conversation = Stream.Null;
     private Task _writing = Task.CompletedTask;
     private int _lastId;
+    private volatile int _answered;
+    private volatile bool _isStalled;
     private volatile bool _isRetired;
 
     /// <summary>Starts the shell as a user; null for the login user.</summary>
     public RemoteShell(INode node, string? user)
     {
         var never = Timeout.InfiniteTimeSpan;
+        _output = new ShellOutput(Take);
         _idle = Clock.Provider.CreateTimer(_ => CloseIfIdle(), null, never, never);
         _serving = Task.Run(() => ServeAsync(node, user));
     }
@@ -45,7 +50,6 @@ internal sealed class RemoteShell : IAsyncDisposable
     public async Task<INodeProcess?> RunAsync(NodeCommand command, CancellationToken cancellation)
     {
         var (job, id) = (new ShellJob(), Interlocked.Increment(ref _lastId));
-        var request = ShellJob.Request(id, command);
         lock (_jobs)
         {
             if (_isRetired && !_ready.Task.IsFaulted)
@@ -58,17 +62,10 @@ internal sealed class RemoteShell : IAsyncDisposable
 
         try
         {
-            if (!await _ready.Task.WaitAsync(cancellation).ConfigureAwait(false))
-            {
-                return null;
-            }
-
-            // A host that has lost its power closes nothing. Without the receipt, that would look like a slow command.
-            Send(request);
-            await job.Received.WaitAsync(SilentHost.Limit, Clock.Provider, cancellation).ConfigureAwait(false);
-            var pause = Heartbeat.Interval;
-            using var heartbeat = Clock.Provider.CreateTimer(_ => Send("\n"), null, pause, pause);
-            return await job.Ended.WaitAsync(cancellation).ConfigureAwait(false) is { ExitCode: null } ? null : job;
+            var isQueued = command is ObservingCommand { IsQuick: true } && !_isStalled;
+            return await _ready.Task.WaitAsync(cancellation).ConfigureAwait(false)
+                ? await RunAsync(command, id, job, isQueued, cancellation).ConfigureAwait(false)
+                : null;
         }
         finally
         {
@@ -111,6 +108,33 @@ internal sealed class RemoteShell : IAsyncDisposable
         await _serving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
+    private async Task<INodeProcess?> RunAsync(
+        NodeCommand command, int id, ShellJob job, bool isQueued, CancellationToken cancellation)
+    {
+        // A host that has lost its power closes nothing. Without the receipt, that would look like a slow command.
+        Send(ShellJob.Request(id, command, isQueued));
+        await job.Received.WaitAsync(SilentHost.Limit, Clock.Provider, cancellation).ConfigureAwait(false);
+
+        // Even a quick command hangs on dead storage. Then it and those behind it start again, each at once.
+        for (var seen = -1; isQueued && !job.Ended.IsCompleted && seen != _answered && !_isStalled;)
+        {
+            seen = _answered;
+            await ((Task)job.Ended.WaitAsync(s_stall, Clock.Provider, cancellation))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellation.ThrowIfCancellationRequested();
+        }
+
+        if (isQueued && !job.Ended.IsCompleted)
+        {
+            _isStalled = true;
+            return await RunAsync(command, cancellation).ConfigureAwait(false);
+        }
+
+        var pause = Heartbeat.Interval;
+        using var heartbeat = Clock.Provider.CreateTimer(_ => Send("\n"), null, pause, pause);
+        return await job.Ended.WaitAsync(cancellation).ConfigureAwait(false) is { ExitCode: null } ? null : job;
+    }
+
     private async Task ServeAsync(INode node, string? user)
     {
         var reading = ReadAsync(node, user);
@@ -134,6 +158,7 @@ internal sealed class RemoteShell : IAsyncDisposable
         }
 
         await _idle.DisposeAsync().ConfigureAwait(false);
+        await _output.DisposeAsync().ConfigureAwait(false);
         _conversation.Close();
     }
 
@@ -141,8 +166,7 @@ internal sealed class RemoteShell : IAsyncDisposable
     {
         _conversation = await node.ConverseAsync(s_starter with { User = user }, _end.Token).ConfigureAwait(false);
         using var closing = _end.Token.Register(_conversation.Close);
-        using var lines = new LineStream(Take, () => new FormatException("A line does not end."));
-        await _conversation.CopyToAsync(lines, _end.Token).ConfigureAwait(false);
+        await _conversation.CopyToAsync(_output, _end.Token).ConfigureAwait(false);
     }
 
     private void Send(string text)
@@ -170,12 +194,17 @@ internal sealed class RemoteShell : IAsyncDisposable
         {
             if (line == "ready" && !_ready.Task.IsCompleted)
             {
-                Send(s_functions);
+                var mark = RandomNumberGenerator.GetHexString(32);
+                var functions = ShellQuoting.Variables(("mark", mark)) + s_functions;
+                _output.Mark = Encoding.ASCII.GetBytes(mark);
+                Send($"{ShellQuoting.Variables(("functions", functions))}eval \"$functions\"; begin \"$1\"\n");
                 _ready.SetResult(true);
             }
             else if (line.Split(':') is [var number, var kind, var text] && int.TryParse(number, out var id))
             {
-                _jobs.GetValueOrDefault(id)?.Take(kind, text);
+                (_answered, _isStalled) = kind == "q" ? (_answered + 1, false) : (_answered, _isStalled);
+                var part = kind == "q" ? _output.TakeUnmarked() : Convert.FromBase64String(text);
+                _jobs.GetValueOrDefault(id)?.Take(part, isLast: kind != "o");
             }
             else if (_ready.Task.IsCompleted)
             {

@@ -30,10 +30,11 @@ internal sealed class ShellJob : INodeProcess
         && command.TimeLimit <= s_longest && ExecLimit.Allows(command.Arguments);
 
     /// <summary>The shell's text that runs a command. The braces keep a part of it from running.</summary>
-    public static string Request(int id, NodeCommand command)
+    /// <param name="isQueued">Whether it runs in turn with other quick commands, instead of at once.</param>
+    public static string Request(int id, NodeCommand command, bool isQueued)
     {
         string[] start = command.Input is MemoryStream input
-            ? ["feed", Convert.ToBase64String(input.ToArray().AsSpan((int)input.Position))]
+            ? ["feed", string.Concat(input.ToArray().Skip((int)input.Position).Select(Escaped))]
             : ["exec"];
         IEnumerable<string[]> lines =
         [
@@ -41,30 +42,34 @@ internal sealed class ShellJob : INodeProcess
             ["need", command.Program],
             [.. start, command.Program, .. command.Arguments],
         ];
-        return $"{{ job() {{ {string.Join("; ", lines.Select(ShellQuoting.Quote))}; }}; run {id}; }}\n";
+        var job = $"job() {{ {string.Join("; ", lines.Select(ShellQuoting.Quote))}; }}";
+        return isQueued ? $"{{ queue {id} {ShellQuoting.Quote([job])}; }}\n" : $"{{ {job}; run {id}; }}\n";
     }
 
-    /// <summary>Takes a line of shell-jobs.sh.</summary>
-    /// <exception cref="FormatException">The line is damaged, or the job prints too much.</exception>
-    public void Take(string kind, string text)
+    /// <summary>Takes a part of the answer.</summary>
+    /// <exception cref="FormatException">The job prints too much, or its answer is incomplete.</exception>
+    public void Take(ReadOnlySpan<byte> part, bool isLast)
     {
         _receipt.TrySetResult();
-        if (kind == "x")
-        {
-            _end.TrySetResult(new ProcessEnd(SplitAnswer(), null));
-            return;
-        }
-
-        Output.Write(Convert.FromBase64String(text));
-        if (Output.Length > Node.OutputLimit)
+        _output.Write(part);
+        if (_output.Length > Node.OutputLimit)
         {
             throw new FormatException("The output is too large.");
+        }
+
+        if (isLast)
+        {
+            _end.TrySetResult(new ProcessEnd(SplitAnswer(), null));
         }
     }
 
     public void Abort() => _end.TrySetResult(new ProcessEnd(null, null));
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    private static string Escaped(byte one) => one is >= 32 and < 127 and not (byte)'\\'
+        ? $"{(char)one}"
+        : $"\\0{Convert.ToString(one, 8).PadLeft(3, '0')}";
 
     // The pipeline may be killed. A part of an output must not pass for the whole, so the exit code comes last.
     private int SplitAnswer()

@@ -39,6 +39,7 @@ internal sealed partial record UnitDefinition(
         unit = unit.EndsWith(".service", StringComparison.Ordinal) ? unit : $"{unit}.service";
         var command = new ObservingCommand("sh", "-c", s_script, "zabbixdr", unit)
         {
+            IsQuick = true,
             User = "root",
             IsSteady = true,
             Title = $"a script that prints the files of {unit}",

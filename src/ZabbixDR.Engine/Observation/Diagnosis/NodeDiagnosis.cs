@@ -295,6 +295,7 @@ internal sealed class NodeDiagnosis(DeploymentSession deployment, DeploymentStat
         var units = reading.Services.Select(service => service.Unit).Append(Pooler?.Unit).OfType<string>();
         var command = new ObservingCommand("sh", ["-c", s_suspended, "zabbixdr", .. units])
         {
+            IsQuick = true,
             Title = "a script that lists suspended processes",
         };
         var printed = await node.RunAsync(command, cancellation).ConfigureAwait(false);

@@ -35,6 +35,7 @@ internal sealed record ForeignManager(string Program, string Evidence)
     {
         var search = new ObservingCommand("sh", "-c", s_script, "zabbixdr", data, config)
         {
+            IsQuick = true,
             User = user,
             Title = "a script that looks for a program that manages PostgreSQL",
         };

@@ -29,6 +29,7 @@ internal sealed record ServerInstance(ForeignManager? Manager, DrException? Obje
         var socket = $"{postgres.SocketDirectory}/.s.PGSQL.{postgres.Port}";
         var compare = new ObservingCommand("sh", "-c", s_script, "zabbixdr", socket, data, config, paths.DatabaseUnit)
         {
+            IsQuick = true,
             User = postgres.User,
             Title = "a script that compares the running server with the topology",
         };

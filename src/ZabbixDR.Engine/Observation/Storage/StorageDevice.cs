@@ -25,6 +25,7 @@ internal sealed record StorageDevice(string Type, string Source, IReadOnlyList<s
     {
         var command = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", .. paths])
         {
+            IsQuick = true,
             User = user,
             Title = "a script that prints the devices of some paths",
         };

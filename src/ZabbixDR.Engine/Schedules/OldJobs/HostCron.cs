@@ -168,6 +168,7 @@ public sealed class HostCron
     {
         var command = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", .. program])
         {
+            IsQuick = true,
             User = user,
             Title = "a script that reads cron's files",
             IsSteady = true,

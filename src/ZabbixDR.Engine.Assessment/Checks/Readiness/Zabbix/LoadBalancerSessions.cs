@@ -48,6 +48,7 @@ internal sealed class LoadBalancerSessions : Check<IReadOnlyList<NodeAnswer<Load
     {
         var command = new ObservingCommand("sh", "-c", Script)
         {
+            IsQuick = true,
             User = "root",
             Title = "a script that reads HAProxy's health checks",
         };
