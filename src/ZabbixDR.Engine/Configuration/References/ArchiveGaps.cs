@@ -25,8 +25,7 @@ internal sealed record ArchiveGaps(string Node, IReadOnlyList<string> Missing, I
         INode node, DrTopology topology, ManifestNode archived, CancellationToken cancellation)
     {
         var source = ConfigurationSource.Of(node, topology, includeHostKeys: false);
-        var search = new ReferenceSearch(source, topology);
-        await search.RunForServicesAsync(cancellation).ConfigureAwait(false);
+        var search = await SearchAsync(node, topology, cancellation).ConfigureAwait(false);
         var usage = search.Usage;
         var tree =
             new PathTree([.. (archived.References?.Folders ?? []).Select(one => one.ToEntry()), .. archived.Entries]);
@@ -65,6 +64,19 @@ internal sealed record ArchiveGaps(string Node, IReadOnlyList<string> Missing, I
             ],
         };
     }
+
+    /// <summary>The part that needs no archive. A look can begin it while it opens the archives.</summary>
+    public static Task<ReferenceSearch> SearchAsync(INode node, DrTopology topology, CancellationToken cancellation) =>
+        SharedReads.ReadAsync(
+            (typeof(ReferenceSearch), node.Name),
+            async stop =>
+            {
+                var source = ConfigurationSource.Of(node, topology, includeHostKeys: false);
+                var search = new ReferenceSearch(source, topology);
+                await search.RunForServicesAsync(stop).ConfigureAwait(false);
+                return search;
+            },
+            cancellation);
 
     private static string Describe(ManifestEntry entry) => SafeText.Of(entry.Type switch
     {

@@ -26,7 +26,8 @@ internal sealed partial class NeededFiles(ConfigurationSource source, HostUsage 
         + @"|.*\.(log|pid|dump|sql\.[a-z0-9]+|tgz)([.-][0-9][^/]*)?";
 
     private static readonly string s_script =
-        $"{NodeScript.Read("list-own-files.sh")}\n{NodeScript.Read("list-calls.sh")}";
+        $"{NodeScript.Read("path-batches.sh")}\n{NodeScript.Read("list-own-files.sh")}\n"
+        + NodeScript.Read("list-calls.sh");
 
     private static readonly string s_calls = NodeScript.Read("find-calls.awk");
 
@@ -47,6 +48,7 @@ internal sealed partial class NeededFiles(ConfigurationSource source, HostUsage 
         ["/usr/lib/zabbix/*scripts", "/var/lib/zabbixsrv/*scripts", "/usr/local/share/zabbix/*scripts"];
 
     private readonly HashSet<string> _seen = [];
+    private readonly HashSet<string> _hostKeys = [];
     private readonly List<string> _leftOut = [];
     private long _size;
 
@@ -92,25 +94,27 @@ internal sealed partial class NeededFiles(ConfigurationSource source, HostUsage 
             .. texts.Append("/etc/sudoers.d").Where(path => !IsOfModule(path)).Select(path => $"text {path}")
                 .Where(_seen.Add),
             .. commands.Where(_ => isFirst).Select(line => $"line {line}"),
+            .. isFirst ? ["keys"] : Array.Empty<string>(),
         ];
         if (asked.Count == 0)
         {
             return [];
         }
 
-        using var input = new MemoryStream(Encoding.UTF8.GetBytes(string.Join('\n', asked) + "\n"));
+        using var input = new MemoryStream(Encoding.UTF8.GetBytes(string.Join('\n', asked) + "\nend\n"));
         var expression = $"{Skipped}|{skipped.Expression}";
-        var command = new ObservingCommand("sh", "-c", s_script, "zabbixdr", $"{input.Length}", expression, s_calls)
+        var command = new ObservingCommand("sh", "-c", s_script, "zabbixdr", expression, s_calls)
         {
+            IsQuick = roots.Count == 0,
             User = source.User,
             Input = input,
             TimeLimit = TimeSpan.FromMinutes(1),
             Title = "a script that looks for the files that Zabbix's scripts use",
         };
         var lines = (await source.Node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines;
-        Secrets.UnionWith(lines.Select(line => line.Split('|', 2)).Where(one => one is ["secret", _])
-            .Select(one => one[1]));
-        var (mentions, listed) = (new List<PathMention>(), new List<(PathMention Root, List<string[]> Lines)>());
+        NoteSecrets(lines, hasKeys: isFirst);
+        var mentions = new List<PathMention>();
+        var listed = new List<(int Number, PathMention Root, List<string[]> Lines)>();
         foreach (var fields in lines.Select(line => line.Split('|', 4)))
         {
             if (fields is ["use", var use, ['/', ..] path, var file] && Enum.TryParse<PathUse>(use, out var kind))
@@ -119,7 +123,7 @@ internal sealed partial class NeededFiles(ConfigurationSource source, HostUsage 
             }
             else if (fields is ["root", var number, var root] && int.TryParse(number, out var at) && at < roots.Count)
             {
-                listed.Add((roots[at] with { Path = root }, []));
+                listed.Add((at, roots[at] with { Path = root }, []));
             }
             else
             {
@@ -128,7 +132,16 @@ internal sealed partial class NeededFiles(ConfigurationSource source, HostUsage 
             }
         }
 
-        return [.. listed.SelectMany(one => Take(one.Root, one.Lines)), .. mentions];
+        return [.. listed.OrderBy(one => one.Number).SelectMany(one => Take(one.Root, one.Lines)), .. mentions];
+    }
+
+    private void NoteSecrets(IReadOnlyList<string> lines, bool hasKeys)
+    {
+        var ofKeys = lines.TakeWhile(line => hasKeys && line != "keys").ToList();
+        _hostKeys.UnionWith(ofKeys.Select(line => line.Split(' ')[0]));
+        var copies = lines.Skip(ofKeys.Count).Select(line => line.Split("  ", 2))
+            .Where(parts => parts.Length == 2 && _hostKeys.Contains(parts[0]));
+        Secrets.UnionWith(copies.Select(parts => parts[1]).Concat(lines.Where(line => line.StartsWith('/'))));
     }
 
     // A script imports the files beside it, and its interpreter the packages of its environment. The other files in a

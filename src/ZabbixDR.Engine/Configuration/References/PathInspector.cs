@@ -1,5 +1,7 @@
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Layout;
+using ZabbixDR.Engine.Configuration.Paths;
+using ZabbixDR.Engine.Nodes.Secrets;
 
 namespace ZabbixDR.Engine.Configuration.References;
 
@@ -7,7 +9,12 @@ namespace ZabbixDR.Engine.Configuration.References;
 /// <param name="storage">The mount points that are entered only for a path that a service needs itself.</param>
 internal sealed class PathInspector(INode node, IEnumerable<string> storage)
 {
-    private static readonly string s_script = NodeScript.Read("describe-paths.sh");
+    private const int LongestPath = 4096;
+    private const int LongestKnownLink = 300;
+    private const int MostKnownLinks = 50;
+
+    private static readonly string s_script =
+        $"{NodeScript.Read("path-batches.sh")}\n{NodeScript.Read("describe-paths.sh")}";
 
     private readonly HashSet<string> _programs = [];
 
@@ -20,33 +27,58 @@ internal sealed class PathInspector(INode node, IEnumerable<string> storage)
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public async Task<List<FoundPath>> FindAsync(List<PathMention> mentions, CancellationToken cancellation)
     {
-        if (mentions.Count == 0)
+        // No such path is described, and the script would divide it.
+        var asked = mentions.Select(one => IsPlain(one.Path) ? $"{one.Use} {one.Path}|" : $"{one.Use} |");
+        var (found, before) = (new List<FoundPath>(), 0);
+        foreach (var batch in PathBatches.Of(asked))
         {
-            return [];
+            var matches =
+                from fields in await AskAsync(string.Concat(batch), cancellation).ConfigureAwait(false)
+                where fields is ["match", _, ['/', ..]]
+                let index = Number(fields[1])
+                where index < batch.Length
+                select Describe(mentions[before + (int)index] with { Path = fields[2] });
+            found.AddRange(matches.OfType<FoundPath>());
+            before += batch.Length;
         }
 
-        var asked = mentions.Select(mention => $"{mention.Use} {mention.Path.Replace('\n', '|')}\n");
-        using var input = new MemoryStream(Encoding.UTF8.GetBytes(string.Concat(asked)));
-        var length = input.Length.ToString(CultureInfo.InvariantCulture);
-        var command = new ObservingCommand("sh", "-c", s_script, "zabbixdr", length, $"|{string.Join('|', storage)}|")
+        return found;
+    }
+
+    private static bool IsPlain(string path) =>
+        path.Length < LongestPath && !path.Any(letter => letter is '|' or < ' ');
+
+    private async Task<List<string[]>> AskAsync(string asked, CancellationToken cancellation)
+    {
+        // A name that is not UTF-8 has come back changed, so the script reads such a link again.
+        var links = Tree.Entries.Where(entry => entry.Target is not null).Select(link => $"{link.Path}*{link.Target}")
+            .Where(link => link.Length < LongestKnownLink && link.All(letter => letter is >= ' ' and < '|'));
+        var command = new ObservingCommand("sh", "-c", s_script, "zabbixdr", $"|{string.Join('|', storage)}|")
         {
             IsQuick = true,
             User = "root",
-            Input = input,
+            Environment = new Dictionary<string, Secret>
+            {
+                ["ASKED"] = new(asked),
+                ["KNOWN"] = new(string.Join('|', links.Take(MostKnownLinks))),
+            },
             TimeLimit = TimeSpan.FromMinutes(1),
             Title = "a script that looks for the files that the configuration names",
         };
-        var lines = (await node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines
-            .Select(line => line.Split('|')).ToList();
+        var printed = (await node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines;
+        var lines = printed.Select(line => line.Split('|')).ToList();
         lines.ForEach(Remember);
-        var found =
-            from fields in lines
-            where fields is ["match", _, ['/', ..]]
-            let index = Number(fields[1])
-            where index < mentions.Count
-            orderby index
-            select Describe(mentions[(int)index] with { Path = fields[2] });
-        return [.. found.OfType<FoundPath>()];
+        var wanted = lines.Where(fields => fields is ["asked", _]).Select(fields => fields[1]).ToHashSet();
+        foreach (var parts in lines.Where(fields => fields is [_]).Select(fields => fields[0].Split(": ")))
+        {
+            if (parts is [var package, var path] && !package.Contains("diversion", StringComparison.Ordinal)
+                && new[] { path, $"/usr{path}" }.FirstOrDefault(wanted.Contains) is { } listed)
+            {
+                Packages[listed] = package;
+            }
+        }
+
+        return lines;
     }
 
     private void Remember(string[] fields)
@@ -55,9 +87,6 @@ internal sealed class PathInspector(INode node, IEnumerable<string> storage)
         {
             case ["program", var path]:
                 _programs.Add(path);
-                break;
-            case ["package", var path, var package]:
-                Packages[path] = package;
                 break;
             case ["entry", var type, var mode, var size, var user, var group, var uid, var gid, var path, var target]:
                 Tree.Add([

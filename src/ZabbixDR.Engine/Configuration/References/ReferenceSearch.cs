@@ -216,7 +216,6 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
                 .Select(path => $"--exclude={path}");
             var du = new ObservingCommand("du", ["-sb", $"--threshold={LargestFolder}", .. excluded, "--", folder])
             {
-                IsQuick = true,
                 User = source.User,
                 AcceptedExitCodes = [0, 1],
             };

@@ -22,7 +22,12 @@ internal sealed partial record ServiceProcesses(string Unit)
             User = "root",
             Title = "a script that lists the files of the running services",
         };
-        return Parse((await node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines);
+
+        // sed ends a setting with a NUL. The order of the processes and of their files is a matter of chance.
+        var printed = Encoding.UTF8.GetString((await node.RunAsync(command, cancellation).ConfigureAwait(false)).Bytes);
+        var text = SafeText.Of($"\n{printed.Replace("\0", "", StringComparison.Ordinal)}");
+        return Parse(text.Split("\nunit ").Skip(1).Select(unit => unit.Split('\n'))
+            .SelectMany(lines => lines.Skip(1).Distinct().Order(StringComparer.Ordinal).Prepend($"unit {lines[0]}")));
     }
 
     internal static List<ServiceProcesses> Parse(IEnumerable<string> lines)

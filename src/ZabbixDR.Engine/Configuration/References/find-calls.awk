@@ -1,6 +1,6 @@
 # Prints what scripts and commands use without an absolute path, and what sudo allows to Zabbix, as
-# "use|PathUse|path|file with the command". The paths need not exist. The input has the homes and programs of the host,
-# and then each line after the path of its file.
+# "use|PathUse|path|file with the command". The paths need not exist. The input has the accounts and programs of the
+# host, and then each line after the path of its file.
 function use(kind, path) { if (path !~ /[|]/ && !seen[kind path]++) print "use|" kind "|" path "|" file }
 
 function begin(    words) {
@@ -36,7 +36,7 @@ function imports(line,    names, count, i, name) {
 }
 
 BEGIN { FS = "\001"; file = "none"; blanks = "[][ \t;|&()<>`\"',{}:=]+" }
-$1 == "home" { home[$2] = $3; next }
+NF == 1 { if (split($0, words, ":") == 7) home[words[1]] = words[6]; next }
 $1 == "program" { program[$2] = $3; next }
 $1 != file { begin() }
 file ~ /^\/etc\/sudoers/ {

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Recovery.Everything;
 
 namespace ZabbixDR.Engine.Checks.Readiness.Recovery;
@@ -52,6 +53,15 @@ internal sealed class RebuildPossible : Check<Fact<RebuildEvidence>>
     }
 
     protected override async Task<Fact<RebuildEvidence>> ReadAsync(
-        CheckContext context, DeploymentState state, CancellationToken cancellation) => await DrException
-        .TryAsync(() => RebuildEvidence.TryWithNeedsAsync(context.Deployment, cancellation)).ConfigureAwait(false);
+        CheckContext context, DeploymentState state, CancellationToken cancellation)
+    {
+        // The evidence takes the results and the failures of these searches. They need not wait for the archives.
+        foreach (var node in context.Deployment.Nodes.All.Where(_ => SharedReads.Current is not null))
+        {
+            _ = ArchiveGaps.SearchAsync(node, state.Topology, cancellation);
+        }
+
+        return await DrException.TryAsync(() => RebuildEvidence.TryWithNeedsAsync(context.Deployment, cancellation))
+            .ConfigureAwait(false);
+    }
 }
