@@ -32,6 +32,21 @@ public sealed record HostLoad(IReadOnlyCollection<string> Sent, int Processes)
         return new HostLoad([.. sent], busy.Started - (int)(idle.Started * (busy.Time / idle.Time)));
     }
 
+    /// <summary>
+    /// Requires that an action stays within limits. A busy machine makes the module ask again, which only adds to the
+    /// counts. So an action that can be repeated may get several attempts.
+    /// </summary>
+    /// <exception cref="LabException">No attempt has stayed within both limits.</exception>
+    public static async Task<HostLoad> RequireAsync(
+        TwoSiteLab lab, int commands, int processes, Func<Task> action, int attempts = 1)
+    {
+        var load = await OfAsync(lab, action);
+        if (load.Commands <= commands && load.Processes <= processes) return load;
+        return attempts > 1
+            ? await RequireAsync(lab, commands, processes, action, attempts - 1)
+            : throw new LabException($"the limits are {commands} commands and {processes} processes; it took {load}");
+    }
+
     /// <summary>The counts, and the most frequent commands.</summary>
     public override string ToString() => $"{Commands} commands, {Processes} processes and threads" + string.Concat(
         Sent.CountBy(name => name).OrderByDescending(one => one.Value).Take(20)
