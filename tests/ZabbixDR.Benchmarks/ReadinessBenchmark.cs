@@ -6,11 +6,13 @@ namespace ZabbixDR.Benchmarks;
 /// <summary>The commands that only read the deployment, in a real PowerShell, on a lab that is up.</summary>
 internal static class ReadinessBenchmark
 {
-    private const double Goal = 1;
+    private const double Goal = 0.5;
+    private const int ProcessGoal = 1200;
     private const double SingleServerGoal = 0.4;
     private const double ReportGoal = 1.3;
     private const double FirstCommandGoal = 1.5;
     private const string Readiness = "$null = Test-DrReadiness";
+    private const string Scenario = "$null = Get-DrScenario";
     private const string Snapshot = "/var/tmp/benchmark.db";
 
     /// <summary>Against the checklist of the manual procedure, over ssh. Its eleventh point is no command.</summary>
@@ -26,10 +28,15 @@ internal static class ReadinessBenchmark
         Console.WriteLine($"readiness: Test-DrReadiness, {rounds} pairs");
         var pairs = await PairsAsync(rounds, () => TimeAsync(shell, checklist), () => TimeAsync(shell, Readiness));
         await lab.ExecCheckedAsync("etcd-1", "rm", Snapshot);
+        var processes = await ProcessesAsync(lab, shell, Readiness, rounds);
+        var ofScenario = await ProcessesAsync(lab, shell, Scenario, rounds);
         Duel.Row("the checklist over ssh, s", pairs.Select(pair => pair.Base));
         Duel.Row("Test-DrReadiness, s", pairs.Select(pair => pair.Ours));
         var ratio = Duel.Row("time, ours / the checklist's", pairs.Select(pair => pair.Ours / pair.Base));
-        return Duel.Judge($"at most {Goal:0.0} of the checklist's time (median of the pairs)", ratio <= Goal);
+        var started = Duel.Row("its processes and threads", processes);
+        Duel.Row("those of Get-DrScenario", ofScenario);
+        return Duel.Judge($"at most {Goal:0.0} of the checklist's time (median of the pairs)", ratio <= Goal)
+            & Duel.Judge($"at most {ProcessGoal} processes and threads on the hosts", started <= ProcessGoal);
     }
 
     /// <summary>The lab "single" against the cluster, which both must be up.</summary>
@@ -66,7 +73,6 @@ internal static class ReadinessBenchmark
     /// <summary>A new process has imported the module and read the topology, and has asked no node yet.</summary>
     public static async Task<bool> FirstCommandAsync(int rounds)
     {
-        const string Scenario = "$null = Get-DrScenario";
         var lab = await OpenLabAsync();
         await using var open = await OpenShellAsync(lab);
 
@@ -110,6 +116,18 @@ internal static class ReadinessBenchmark
         }
 
         return pairs[1..];
+    }
+
+    private static async Task<List<double>> ProcessesAsync(
+        TwoSiteLab lab, OperatorShell shell, string command, int rounds)
+    {
+        var counts = new List<double>();
+        while (counts.Count < rounds)
+        {
+            counts.Add((await HostLoad.OfAsync(lab, () => TimeAsync(shell, command))).Processes);
+        }
+
+        return counts;
     }
 
     private static async Task<double> TimeAsync(OperatorShell shell, string command)
