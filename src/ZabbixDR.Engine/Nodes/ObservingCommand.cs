@@ -5,6 +5,12 @@ namespace ZabbixDR.Engine.Nodes;
 /// <summary>A command that changes nothing on the node. It also runs under <c>-WhatIf</c>.</summary>
 public sealed record ObservingCommand : NodeCommand
 {
+    private static readonly string[] s_quick =
+    [
+        "cat", "date", "df", "grep", "head", "id", "ls", "mountpoint", "ps", "readlink", "realpath", "sed", "stat",
+        "systemctl", "test", "true",
+    ];
+
     /// <summary>Creates the command.</summary>
     public ObservingCommand(string program, params string[] arguments)
         : base(program, arguments)
@@ -23,8 +29,13 @@ public sealed record ObservingCommand : NodeCommand
     /// <summary>
     /// Whether it usually takes milliseconds, and leaves no process behind. Such commands run in turn, which saves
     /// three processes each. One that hangs delays the others by up to a second, and is started a second time.
+    /// A script must say so itself.
     /// </summary>
-    internal bool IsQuick { get; init; }
+    internal bool IsQuick
+    {
+        get => field || (TimeLimit.TotalMinutes <= 1 && s_quick.Contains(Program));
+        init;
+    }
 
     /// <summary>Whether it collects <see cref="PeerEvidence"/>, so that its own failure needs none.</summary>
     internal bool IsForPeer { get; init; }

@@ -31,6 +31,14 @@ internal sealed record FrontendAnswer(
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<FrontendAnswer[]> ReadAsync(DrTopology topology, INode node, CancellationToken stop)
     {
+        // Most nodes have no web server, and Python takes long to start.
+        var folders = s_servers.SelectMany(server => new[] { "-o", "-d", server.Split(':')[1] });
+        var look = new ObservingCommand("test", ["-d", "/usr/share/zabbix", .. folders]) { AcceptedExitCodes = [0, 1] };
+        if ((await node.RunAsync(look, stop).ConfigureAwait(false)).ExitCode != 0)
+        {
+            return [];
+        }
+
         var command = new ObservingCommand("sh", ["-c", Start, "zabbixdr", s_script, .. s_servers])
         {
             User = topology.Postgres?.MonitorUser is null ? "root" : null,

@@ -164,7 +164,6 @@ internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, F
         // sed ends with 2 if there is no such file.
         var command = new ObservingCommand("sed", "-n", ConnectQuery, "--", pooler.ConfigFile)
         {
-            IsQuick = true,
             User = RunAs.Root,
             AcceptedExitCodes = [0, 2],
         };

@@ -24,10 +24,13 @@ for unit; do
             EnvironmentFiles=?*) files=$files${value% (ignore_errors=*}$IFS ;;
         esac
     done
-    [ -z "$variables$files" ] || commit=$({
-        printf '%s\n' "$variables"
-        for file in $files; do [ ! -r "$file" ] || cat -- "$file" 2>/dev/null; done
-    } | sed -n '/^[[:space:]]*[#;]/!s/.*PGOPTIONS=.*synchronous[_-]commit=\([A-Za-z0-9_]*\).*/\1/p')
+    for file in $files; do
+        [ ! -r "$file" ] || while read -r line || [ -n "$line" ]; do
+            case $line in *PGOPTIONS=*) variables=$variables$IFS$line ;; esac
+        done <"$file"
+    done
+    [ -z "$variables" ] || commit=$(printf '%s\n' "$variables" |
+        sed -n '/^[[:space:]]*[#;]/!s/.*PGOPTIONS=.*synchronous[_-]commit=\([A-Za-z0-9_]*\).*/\1/p')
     commit=${commit##*"$IFS"}
     echo "$state $((${now%.*} - ${since:-0} / 1000000)) ${restarts:-0} ${commit:--}" \
         "${substate:--} $((${now%.*} - ${tried:-0} / 1000000)) ${blocked:--}"

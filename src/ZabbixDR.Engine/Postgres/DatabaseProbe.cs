@@ -38,7 +38,6 @@ internal static class DatabaseProbe
         // proc(5): 0A is the state LISTEN. A kernel without IPv6 has no second file.
         var command = new ObservingCommand("grep", "-hs", " 0A ", "/proc/net/tcp", "/proc/net/tcp6")
         {
-            IsQuick = true,
             AcceptedExitCodes = [0, 1, 2],
         };
         var lines = (await node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines;

@@ -22,7 +22,7 @@ internal sealed class CronTimers(string deployment) : JobTimers(deployment)
     public override async Task RequireValidAsync(INode node, string time, CancellationToken cancellation)
     {
         _ = CronTime.Parse(time);
-        var running = new ObservingCommand("ps", "-C", "cron,crond") { AcceptedExitCodes = [0, 1], IsQuick = true };
+        var running = new ObservingCommand("ps", "-C", "cron,crond") { AcceptedExitCodes = [0, 1] };
         if ((await node.RunAsync(running, cancellation).ConfigureAwait(false)).ExitCode != 0)
         {
             throw SchedulerMissing(node);

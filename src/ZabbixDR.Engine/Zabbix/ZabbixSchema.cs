@@ -39,9 +39,12 @@ internal sealed record ZabbixSchema(uint Oid, string Name, bool HasReports, stri
     /// <summary>Finds it with a psql that only reads.</summary>
     /// <exception cref="DrException"><c>ZabbixTablesMissing</c>, and those of <see cref="INode"/>.</exception>
     public static async Task<ZabbixSchema> RequireAsync(INode node, PostgresSettings server, CancellationToken stop) =>
-        await FindAsync(sql => new Psql(server).WithScript("the search for Zabbix's schema", string.Join(";\n", sql))
-            .ReadAsync(node, stop)).ConfigureAwait(false)
-        ?? throw ZabbixContent.ZabbixTablesMissing(node, server.Database);
+        await SharedReads.ReadAsync(
+            (typeof(ZabbixSchema), node, server),
+            async end => await FindAsync(sql => new Psql(server)
+                .WithScript("the search for Zabbix's schema", string.Join(";\n", sql)).ReadAsync(node, end))
+                .ConfigureAwait(false) ?? throw ZabbixContent.ZabbixTablesMissing(node, server.Database),
+            stop).ConfigureAwait(false);
 
     /// <summary>Finds it through psql; null if there is none.</summary>
     /// <param name="ask">Runs statements in Zabbix's database, and returns their output.</param>

@@ -56,6 +56,7 @@ internal static class LiveConfiguration
             // find and sha256sum exit with 1 if a file is missing, or disappears while they read.
             var command = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", .. options, .. batch])
             {
+                IsQuick = depth == 0,
                 User = source.User,
                 TimeLimit = s_timeLimit,
                 AcceptedExitCodes = [0, 1],

@@ -13,7 +13,7 @@ internal sealed partial record MountPoint(string Path, string Type)
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<IReadOnlyList<MountPoint>> ReadAsync(INode node, CancellationToken cancellation)
     {
-        var list = new ObservingCommand("cat", "/proc/self/mounts") { IsSteady = true, IsQuick = true };
+        var list = new ObservingCommand("cat", "/proc/self/mounts") { IsSteady = true };
         return
         [
             .. from line in (await node.RunAsync(list, cancellation).ConfigureAwait(false)).Lines

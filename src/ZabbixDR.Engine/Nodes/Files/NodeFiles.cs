@@ -146,7 +146,7 @@ public static class NodeFiles
         RequirePath(node, path);
 
         // Without --zero, a name with a newline or backslash is escaped, and a backslash precedes the digits.
-        var command = Command(user, "sha256sum", "--zero", "--", path) with { TimeLimit = timeLimit, IsQuick = false };
+        var command = Command(user, "sha256sum", "--zero", "--", path) with { TimeLimit = timeLimit };
         var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);
         ThrowIfFailed(node, result, $"Reading {path}");
         return result.Output[..Digits];
@@ -202,7 +202,7 @@ public static class NodeFiles
 
     // All these programs exit with 1 after a failure, and give the reason on standard error.
     private static ObservingCommand Command(string? user, string program, params string[] arguments) =>
-        new(program, arguments) { User = user, AcceptedExitCodes = [0, 1], IsSteady = true, IsQuick = true };
+        new(program, arguments) { User = user, AcceptedExitCodes = [0, 1], IsSteady = true };
 
     private static void ThrowIfFailed(INode node, CommandResult result, string tried)
     {

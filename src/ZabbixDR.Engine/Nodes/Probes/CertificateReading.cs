@@ -70,7 +70,6 @@ internal sealed record CertificateReading(string Name, IReadOnlyList<Certificate
         var pairs = named.SelectMany(file => new[] { file.Path!, file.KeyFile is ['/', ..] key ? key : "" });
         var command = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", .. pairs])
         {
-            IsQuick = true,
             User = account,
             Title = "a script that prints certificates",
         };

@@ -6,12 +6,12 @@ namespace ZabbixDR.Engine.Nodes.Probes;
 /// </summary>
 public static class NodeIdentity
 {
-    private static readonly ObservingCommand s_read = new("cat", "/etc/machine-id") { IsQuick = true };
+    private const string File = "/etc/machine-id";
 
     /// <summary>Reads the machine id.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<string> ReadAsync(INode node, CancellationToken cancellation) =>
-        (await node.RunAsync(s_read, cancellation).ConfigureAwait(false)).Output.Trim();
+        (await node.RunAsync(new ObservingCommand("cat", File), cancellation).ConfigureAwait(false)).Output.Trim();
 
     /// <summary>Compares the node's machine id with the topology, if the topology has one.</summary>
     /// <exception cref="DrException">

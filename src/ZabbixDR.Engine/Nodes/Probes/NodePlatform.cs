@@ -9,7 +9,7 @@ public static class NodePlatform
     /// <exception cref="DrException"><c>PlatformUnknown</c>, and those of <see cref="INode"/>.</exception>
     public static async Task<PlatformLayout> ReadAsync(INode node, CancellationToken cancellation)
     {
-        var command = new ObservingCommand("cat", File) { IsSteady = true, IsQuick = true };
+        var command = new ObservingCommand("cat", File) { IsSteady = true };
         var inventory = await NodeInventory.ForAsync(node, File, cancellation).ConfigureAwait(false);
         var system = OsRelease.Parse(inventory.TryGetText(File, out var text) && text is not null
             ? SafeText.Of(text).Split('\n')

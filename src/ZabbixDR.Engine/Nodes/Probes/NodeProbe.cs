@@ -6,7 +6,8 @@ public static class NodeProbe
     // One command, so that a slow network is crossed only once. In a container, /proc/uptime is that of the host. The
     // age of process 1 is the node's own uptime.
     private const string Script =
-        "uname -n; read -r up _ </proc/uptime; read -r first </proc/1/stat || first=hidden; "
+        "read -r name </proc/sys/kernel/hostname || name=$(uname -n); echo \"$name\"; "
+        + "read -r up _ </proc/uptime; read -r first </proc/1/stat || first=hidden; "
         + "echo \"$up\"; echo \"${first##*) }\"; exec cat /etc/os-release";
 
     // proc_pid_stat(5): starttime is field 22, in clock ticks (100 a second for programs). The script removes the first

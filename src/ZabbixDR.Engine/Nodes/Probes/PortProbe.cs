@@ -10,14 +10,14 @@ internal static class PortProbe
         """
         timeout 60 bash --norc -p -c : || exit 3
         found() { timeout $((limit * 6)) getent ahosts "$1" | sed -n 's/ *STREAM.*//p' | grep . || echo "$1"; }
+        try() {
+            timeout "$limit" bash --norc -p -c ': <>"/dev/tcp/$0/${1##*:}" && echo "$1"' "$1" "$door" 2>/dev/null &
+        }
         for door; do
-            found "${door%:*}" | {
-                while read -r host; do
-                    timeout "$limit" bash --norc -p -c ': <>"/dev/tcp/$0/$1"' "$host" "${door##*:}" 2>/dev/null &&
-                        echo "$door" &
-                done
-                wait
-            } &
+            case ${door%:*} in
+                *[!0-9.]*) found "${door%:*}" | { while read -r host; do try "$host"; done; wait; } & ;;
+                *) try "${door%:*}" ;;
+            esac
         done
         wait
         """;

@@ -127,6 +127,7 @@ internal sealed class RemoteShell : IAsyncDisposable
         if (isQueued && !job.Ended.IsCompleted)
         {
             _isStalled = true;
+            job.Abort();
             return await RunAsync(command, cancellation).ConfigureAwait(false);
         }
 
@@ -197,7 +198,7 @@ internal sealed class RemoteShell : IAsyncDisposable
                 var mark = RandomNumberGenerator.GetHexString(32);
                 var functions = ShellQuoting.Variables(("mark", mark)) + s_functions;
                 _output.Mark = Encoding.ASCII.GetBytes(mark);
-                Send($"{ShellQuoting.Variables(("functions", functions))}eval \"$functions\"; begin \"$1\"\n");
+                Send($"functions={ShellQuoting.Quote([functions])}; eval \"$functions\"; begin \"$1\"\n");
                 _ready.SetResult(true);
             }
             else if (line.Split(':') is [var number, var kind, var text] && int.TryParse(number, out var id))

@@ -23,7 +23,7 @@ internal sealed class UnitProperties(IEnumerable<string> lines)
 
     /// <summary>The command for properties whose names are separated by commas. It needs no privilege.</summary>
     public static ObservingCommand Command(IEnumerable<string> units, string names) =>
-        new("systemctl", ["show", $"--property={names}", "--", .. units]) { IsQuick = true };
+        new("systemctl", ["show", $"--property={names}", "--", .. units]);
 
     public static async Task<UnitProperties> ReadAsync(INode node, string unit, string names, CancellationToken stop) =>
         (await ReadAsync(node, [unit], names, stop).ConfigureAwait(false))[0];

@@ -28,7 +28,7 @@ internal static class UnitReader
     {
         // The result is written last and read first, so the other files are complete if it is there.
         string[] paths = ["--", BootId, FirstProcess, .. Enumerable.Reverse(new UnitFolder(name).Marks)];
-        var command = new ObservingCommand("cat", paths) { AcceptedExitCodes = [0, 1], IsQuick = true };
+        var command = new ObservingCommand("cat", paths) { AcceptedExitCodes = [0, 1] };
         var files = await node.RunAsync(command, cancellation).ConfigureAwait(false);
         var active = await asking.ConfigureAwait(false);
         var problem = files.Error.TrimEnd().Split('\n')

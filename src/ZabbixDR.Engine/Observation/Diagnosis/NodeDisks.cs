@@ -56,7 +56,6 @@ internal static class NodeDisks
             var paths = await new SettingsReader(state.Topology, node, stop).PathsAsync().ConfigureAwait(false);
             var follow = new ObservingCommand("realpath", "-m", "--", paths.PostgresDataDirectory!)
             {
-                IsQuick = true,
                 User = postgres.User,
             };
             var data = (await node.RunAsync(follow, stop).ConfigureAwait(false)).Lines[0];

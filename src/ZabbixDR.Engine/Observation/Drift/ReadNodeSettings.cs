@@ -212,7 +212,6 @@ internal sealed partial class ReadNodeSettings
             var command = new ObservingCommand(
                 "readlink", "-m", "--", _files.Resolve(setting.Stated!), _files.Resolve(setting.Value!))
             {
-                IsQuick = true,
                 User = _topology.Postgres!.User,
             };
             var resolved = await _node.RunAsync(command, _cancellation).ConfigureAwait(false);

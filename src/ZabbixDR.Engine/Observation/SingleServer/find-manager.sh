@@ -9,6 +9,7 @@ for file in "$data/postgresql-auto-failover.conf" "$config/postgresql-auto-failo
 done
 # The packages of repmgr install a file in which every line is a comment. Only repmgrd needs the library.
 for file in /etc/repmgr.conf /etc/repmgr/*.conf /etc/repmgr/*/*.conf "$HOME/repmgr.conf" "$config/repmgr.conf"; do
+    [ -e "$file" ] || continue
     named=$(sed -n "s/^[[:blank:]]*data_directory[[:blank:]]*=[[:blank:]]*'\{0,1\}\([^'#]*[^'#[:blank:]]\).*/\1/p" "$file" 2>/dev/null)
     [ -z "$named" ] || [ "$(readlink -m -- "$named")" != "$(readlink -m -- "$data")" ] || found repmgr "$file"
 done

@@ -70,11 +70,7 @@ public static class RepositoryGuard
             return null;
         }
 
-        var read = new ObservingCommand("cat", "--", FileSystemEntry.Table)
-        {
-            AcceptedExitCodes = [0, 1],
-            IsQuick = true,
-        };
+        var read = new ObservingCommand("cat", "--", FileSystemEntry.Table) { AcceptedExitCodes = [0, 1] };
         var table = (await node.RunAsync(read, cancellation).ConfigureAwait(false)).Output;
         var parts = repository.Path.Split('/', StringSplitOptions.RemoveEmptyEntries);
         return parts.Select((_, skipped) => FileSystemEntry.Find(table, $"/{string.Join('/', parts[..^skipped])}"))
