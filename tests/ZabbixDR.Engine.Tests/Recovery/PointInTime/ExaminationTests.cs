@@ -23,6 +23,18 @@ public sealed class ExaminationTests
     }
 
     [Fact]
+    public void A_postponed_examination_is_named_in_the_prompt_and_is_no_finding()
+    {
+        var paused = DataSurvey.Of(new ZabbixSurvey { Locked = [nameof(ZabbixSurvey.Users)] }, []);
+        var data = new ExaminedData(paused, null, "zabbix");
+        var chosen = new CutoverNotes(HoldAlerts: false, SuspendRetention: false);
+
+        Assert.Equal(["Users"], Assert.Single(data.Risks(chosen)).Names);
+        Assert.Empty(data.Describe(chosen));
+        Assert.Equal(["Users"], data.Note(chosen).Locked);
+    }
+
+    [Fact]
     public void A_token_that_was_revoked_or_replaced_works_again_and_so_does_an_old_password()
     {
         var then = new ZabbixSurvey { Tokens = [new(1, "ci", "a"), new(2, "x", "b")], Users = [new(1, "Admin", "a")] };

@@ -117,7 +117,7 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
     [
         .. Undone.Select(change => Findings.Of("changes.undone", $"is undone: {change}")),
         .. Differences(),
-        .. Risks(chosen),
+        .. KnownRisks(chosen),
     ];
 
     /// <summary>How the recovered data differs from the data in use.</summary>
@@ -125,8 +125,20 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
         ? []
         : [.. TableDifference.Describe(Then, Now, Database), .. ZabbixFindings.Compare(Then.Zabbix, Now.Zabbix)];
 
-    /// <summary>What will act or block once the data serves.</summary>
+    /// <summary>
+    /// What will act or block once the data serves, for the confirmation prompt. Only that names the locked parts: a
+    /// later step examines them, and reports what it finds.
+    /// </summary>
     public IReadOnlyList<PgRecoveryFinding> Risks(CutoverNotes chosen) =>
+    [
+        .. KnownRisks(chosen),
+        .. Findings.Listing(
+            "unread",
+            "not examined until you have confirmed, because an excluded transaction locks them:",
+            Then.Zabbix.Locked),
+    ];
+
+    private IEnumerable<PgRecoveryFinding> KnownRisks(CutoverNotes chosen) =>
     [
         .. Mismatch is null ? [] : new[] { Mismatch.ToFinding() },
         .. Findings.Listing(
@@ -145,10 +157,6 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
             Then.Zabbix.WithoutPartition ?? []),
         .. Findings.Listing(
             "subscriptions", "subscriptions that continue without the changes since the target:", Subscriptions),
-        .. Findings.Listing(
-            "unread",
-            "not examined until the recovery has ended, because an excluded transaction locks them:",
-            Then.Zabbix.Locked),
         .. Findings.Listing(
             "unread",
             "not examined:",

@@ -51,7 +51,8 @@ internal sealed record PrepareRecoveredData : PreparingStep
         var notes = await CutoverNotes.FileOf(Server.Run).ReadAsync(Seen, cancellation).ConfigureAwait(false)
             ?? Chosen ?? new CutoverNotes(HoldAlerts: false, SuspendRetention: false);
         var (held, seen, traps) = (new Holdbacks(), new List<PgRecoveryFinding>(), notes.TrapPosition);
-        if (Chosen is not null || notes.GoesBack || notes.HoldAlerts || notes.SuspendRetention)
+        var hasChoices = notes.GoesBack || notes.HoldAlerts || notes.SuspendRetention;
+        if (Chosen is not null || hasChoices || notes.Locked.Count > 0)
         {
             var data = await ExamineAsync(notes, cancellation).ConfigureAwait(false);
             seen.AddRange(await DescribeAsync(data, notes, cancellation).ConfigureAwait(false));
@@ -105,7 +106,8 @@ internal sealed record PrepareRecoveredData : PreparingStep
     {
         if (Chosen is not null)
         {
-            return data.Describe(notes);
+            const string Label = "not examined, because a prepared transaction locks them:";
+            return [.. data.Describe(notes), .. Findings.Listing("unread", Label, data.Then.Zabbix.Locked)];
         }
 
         var late = notes.Locked.Count == 0

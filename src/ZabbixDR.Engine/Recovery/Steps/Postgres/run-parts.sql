@@ -11,6 +11,8 @@ DECLARE
     locked text[] := '{}';
 BEGIN
     PERFORM set_config('search_path', current_setting('zabbixdr.schema')::oid::regnamespace::text, true);
+    -- A recovery that pauses never releases its locks, so each part would wait in vain.
+    IF pg_is_in_recovery() THEN PERFORM set_config('lock_timeout', '10ms', true); END IF;
     FOR part IN EXECUTE format('SELECT * FROM (%s) parts (name, statement)', current_setting('zabbixdr.parts')) LOOP
         BEGIN
             EXECUTE part.statement INTO value;
