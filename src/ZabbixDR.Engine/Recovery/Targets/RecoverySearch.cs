@@ -16,7 +16,7 @@ public sealed record RecoverySearch(
     /// <summary>The time of a transaction, roughly; null if unknown. The search in the WAL begins there.</summary>
     public DateTimeOffset? Near { get; init; }
 
-    /// <summary>The position of that transaction's commit, if a search has found it already.</summary>
+    /// <summary>The position of the commit or the restore point, if a search has found it already.</summary>
     public PgLsn? Commit { get; init; }
 
     /// <summary>Whether other transactions are searched in the same WAL. None may drop a database.</summary>

@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Recovery.PointInTime;
+using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Targets;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Targets;
@@ -29,5 +31,28 @@ public sealed class FindInWalTests
             1, 9, start.AddMinutes(35), number => number is 2 or 6 or 7 ? null : start.AddMinutes(10 * number));
 
         Assert.Equal([4, 5], numbers.Take(2));
+    }
+
+    [Fact]
+    public async Task A_run_does_not_search_the_WAL_after_a_restore_point_that_its_plan_has_found()
+    {
+        const string WithPoint = "000000010000000000000003";
+        using var programs = new StandInPrograms();
+        var log = $"{programs.Folder}/read";
+        programs.Add("pgbackrest", $"for word; do case $word in 0000*) echo $word >>{log} ;; esac; done");
+        programs.Add("awk", $"cat; tail -n 1 {log} | grep -q {WithPoint} && echo point 3000000 40 0 7000; echo read");
+        var windows = await new ArchivedCluster().Write(1, 1, 1, 20).Set("full", 1, 1, 1).Leads(1, 21).ReadAsync();
+        windows = windows with { Read = windows.Read with { Node = new StandInNode(programs) } };
+        var request = new PointInTimeRequest(RecoveryTarget.ToName("p"), null, null, null, null);
+
+        var step = VerifyTargetReachable.Plan(request, await FindAsync(request.Search));
+        File.Delete(log);
+        var verified = await FindAsync(step.ToSearch());
+
+        Assert.Equal(ArchivedCluster.Lsn(3, 40), verified.At);
+        Assert.Equal([WithPoint], await File.ReadAllLinesAsync(log));
+
+        Task<RecoveryPath> FindAsync(RecoverySearch search) =>
+            PathSelection.RequireAsync(SamplePlanning.Session, search, windows, isArchiving: false, default);
     }
 }

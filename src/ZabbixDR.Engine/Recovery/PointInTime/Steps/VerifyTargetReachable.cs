@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Recovery.Targets;
 
@@ -8,6 +9,13 @@ internal sealed record VerifyTargetReachable : RunStep
 {
     public required PointInTimeRequest Request { get; init; }
     public required int Timeline { get; init; }
+
+    /// <summary>
+    /// Where the planning has found the transaction or the restore point; null if it has not. A second search would
+    /// read all WAL that was written since, and that of each abandoned timeline.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Position { get; init; }
 
     public static VerifyTargetReachable Plan(PointInTimeRequest request, RecoveryPath path) => new()
     {
@@ -24,11 +32,15 @@ internal sealed record VerifyTargetReachable : RunStep
         TimeLimit = 3 * ReadRepositories.DefaultTimeLimit,
         Request = request with { Set = path.Set.Label, Repository = path.Set.Repository },
         Timeline = path.Timeline,
+        Position = path.At?.ToString(),
     };
+
+    public RecoverySearch ToSearch() =>
+        Request.Search with { Commit = Position is null ? null : PgLsn.Parse(Position) };
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
-        var (_, path) = await PathSelection.RequireAsync(Deployment, Request.Search, isArchiving: false, cancellation)
+        var (_, path) = await PathSelection.RequireAsync(Deployment, ToSearch(), isArchiving: false, cancellation)
             .ConfigureAwait(false);
         return path.Timeline == Timeline ? StepState.Done(path.Why) : throw TimelineMoved(path);
     }
