@@ -51,7 +51,6 @@ internal static class SimulatedScripts
     public const string RestoreSet = "RestoreBackupSet.Script";
     public const string SaveWal = "save-wal.sh";
     public const string SeedAsOwner = "MakeSeed.Script";
-    public const string SeedCopy = "seed-copy.sh";
     public const string Serve = "standalone-server.sh";
     public const string ServerFolder = "StandaloneServer.FolderScript";
     public const string SetFence = "ServiceBlock.SetScript";

@@ -33,8 +33,6 @@ internal sealed class SimulatedShell(SimulatedNode node)
         SimulatedScripts.EmptyData => EmptyData(given[0], given[1], given[2]),
         SimulatedScripts.RemoveFiles => RemoveFiles(given),
         SimulatedScripts.MakeFolder => Do(() => Files.MakeDirectory(given[0], given[1])),
-        // The simulated disks have no reflinks.
-        SimulatedScripts.SeedCopy => Do(() => { }),
         SimulatedScripts.ServerFolder => MakeServerFolder(given[0], given[2]),
         SimulatedScripts.Swap => Swap(given[0], given[1], given[2], given[3], given[4]),
         SimulatedScripts.PutBack => PutBack(given[0], given[1], given[2], given[3], given[4], given[5], given[6]),

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Output;
@@ -17,8 +18,9 @@ internal sealed record RestoreBackupSet : UnitStep
     private const string Script =
         """
         set -eu
-        data=$1 user=$2 mark=$3; shift 3
+        data=$1 user=$2 mark=$3 seed=$4 used=$5 before=$6; shift 6
         make_folder "$data" "$user" 0700
+        [ -z "$used" ] || as_user "$user" sh -c "$seed" zabbixdr "$used" "$data" "$before"
         files=$(as_user "$user" find "$data" -type f ! -name 'backup.manifest*' -print -quit) || files=unknown
         if [ -z "$files" ] && [ -d "$data/global" ]; then as_user "$user" touch -- "$data/backup.manifest"; fi
         as_user "$user" "$@"
@@ -27,6 +29,10 @@ internal sealed record RestoreBackupSet : UnitStep
         """;
 
     private const int MostSaid = 2000;
+
+    // A copy and its checksum take less CPU time than decrypting and decompressing. But data that does not stay in the
+    // page cache is read twice from disk, which pays only if the repository is across a network.
+    private const long MostCached = 4L << 30;
 
     private static readonly string s_seed = NodeScript.Read("seed-copy.sh");
 
@@ -40,6 +46,13 @@ internal sealed record RestoreBackupSet : UnitStep
     /// <summary>The data directory from which the restore may start; null to restore every file.</summary>
     public string? Seed { get; init; }
 
+    /// <summary>
+    /// The end of the set. Files of <see cref="Seed"/> that have not changed since then are copied, also without
+    /// reflinks. Null if fetching them is faster.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? CopiesBefore { get; init; }
+
     /// <summary>Whether the restore gives way to all other work on the node.</summary>
     public bool IsBackground { get; init; }
 
@@ -52,6 +65,9 @@ internal sealed record RestoreBackupSet : UnitStep
     {
         var (set, data) = (options.Set, options.DataDirectory);
         var command = deployment.PgBackRest.RestoreOn(server.Node).Restore(options);
+        var isDistant = deployment.Topology.PgBackRest!.Repositories
+            .Any(one => one.Number == set.Repository && one is not { Type: RepositoryType.Posix, Host: null });
+        var copies = options.IsCopy && (isDistant || set.DatabaseSize <= MostCached);
         return new()
         {
             Id = IdOn(server.Node),
@@ -72,6 +88,7 @@ internal sealed record RestoreBackupSet : UnitStep
             User = deployment.Topology.Postgres!.User,
             Mark = server.RestoredMark,
             Command = [.. command],
+            CopiesBefore = copies ? set.StoppedAt.AddSeconds(1) : null,
         };
     }
 
@@ -82,7 +99,12 @@ internal sealed record RestoreBackupSet : UnitStep
     public RestoreBackupSet SeededFrom(string used) => this with
     {
         Seed = used,
-        Commands = [$"(on XFS or Btrfs) cp -RP --reflink=always {used}/PG_VERSION {used}/base {Data}", .. Commands],
+        Commands =
+        [
+            $"(on XFS or Btrfs) cp -RP --reflink=always {used}/PG_VERSION {used}/base {Data}",
+            .. CopiesBefore is null ? [] : new[] { $"(otherwise) cp the files of {used}/base that have not changed" },
+            .. Commands,
+        ],
     };
 
     /// <summary>What is left if this restore, or the recovery after it, has failed at the repository.</summary>
@@ -104,25 +126,14 @@ internal sealed record RestoreBackupSet : UnitStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        if (Seed is not null)
-        {
-            await Changed.RunAsync(AsOwner.MakeFolder(Data, User, "0700"), cancellation).ConfigureAwait(false);
-            var seed = new ChangingCommand("sh", "-c", s_seed, "zabbixdr", Seed, Data)
-            {
-                User = User,
-                TimeLimit = TimeLimit,
-                Title = $"a script that clones the tables of {Seed}",
-            };
-            await Changed.RunAsync(seed, cancellation).ConfigureAwait(false);
-        }
-
         // pgBackRest takes the postmaster.pid that a power cut has left for a running server.
         if (Destructive && await ServerProcesses.ListAsync(Seen, Data, cancellation).ConfigureAwait(false) is [])
         {
             await Changed.RunAsync(AsOwner.Remove($"{Data}/postmaster.pid"), cancellation).ConfigureAwait(false);
         }
 
-        var arguments = AsOwner.Arguments(Script, [Data, User, Mark, .. Command]);
+        var before = CopiesBefore?.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture) ?? "";
+        var arguments = AsOwner.Arguments(Script, [Data, User, Mark, s_seed, Seed ?? "", before, .. Command]);
         var request = new UnitRequest(WorkUnit, "sh", arguments)
         {
             IsBackground = IsBackground,

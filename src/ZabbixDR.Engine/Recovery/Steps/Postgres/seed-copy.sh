@@ -1,12 +1,17 @@
 # shellcheck shell=dash
-# Fills an empty directory with reflinks of the tables in use, if the file system has reflinks. They take no space, and
-# may be torn: restore --delta keeps only the files whose checksum is that of the backup.
-used=$1 copy=$2
+# Fills an empty directory with the tables in use. They may be torn, changed or damaged: restore --delta keeps only the
+# files whose checksum is that of the backup. Reflinks take no space and no time. Without them, it copies only the files
+# that were last written before the time $3, and none if that is empty.
+used=$1 copy=$2 before=$3
 cd -- "$copy" && [ -z "$(ls -A)" ] || exit 0
-if cp --reflink=always -- "$used/PG_VERSION" . 2>/dev/null; then
-    # A table may be dropped meanwhile. A link would lead the restore to the data in use.
-    cp -RP --reflink=always -- "$used/base" . 2>/dev/null
-    find . -type l -delete
+exec 2>/dev/null
+# A table may be dropped meanwhile.
+if cp --reflink=always -- "$used/PG_VERSION" .; then
+    cp -RP --reflink=always -- "$used/base" .
+elif [ -n "$before" ] && cp -- "$used/PG_VERSION" .; then
+    (cd -- "$used" && find base -type f ! -newermt "@$before" -exec cp -P --parents -t "$copy" -- {} +)
 else
     rm -f PG_VERSION
 fi
+# A link would lead the restore to the data in use.
+find . -type l -delete
