@@ -147,15 +147,16 @@ internal sealed record StandaloneServer(
     public async Task<(UnitReading Reading, RecoveryLog Log)> LookAsync(INode node, CancellationToken cancellation)
     {
         // Read the state before the log: the log of a stopped server is then complete.
-        var reading = await NodeUnits.FindAsync(node, Unit, cancellation).ConfigureAwait(false);
+        var finding = NodeUnits.FindAsync(node, Unit, cancellation);
+        var asking = StandaloneState.ReadAsync(this, node, cancellation);
+        await Task.WhenAll(finding, asking).ConfigureAwait(false);
+        var reading = await finding.ConfigureAwait(false);
         if (reading.State == UnitState.Absent)
         {
             return (reading, new RecoveryLog());
         }
 
-        var state = reading.State == UnitState.Running
-            ? await StandaloneState.ReadAsync(this, node, cancellation).ConfigureAwait(false)
-            : null;
+        var state = reading.State == UnitState.Running ? await asking.ConfigureAwait(false) : null;
         var log = (await ReadLogAsync(node, cancellation).ConfigureAwait(false)).With(state);
         return (reading, await WithEarlierAsync(node, log, cancellation).ConfigureAwait(false));
     }

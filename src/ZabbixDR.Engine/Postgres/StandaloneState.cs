@@ -7,7 +7,8 @@ namespace ZabbixDR.Engine.Postgres;
 internal sealed record StandaloneState(bool IsPaused, int? Timeline, DateTimeOffset? LastTransactionAt)
 {
     // A refused connection would put a fatal error into the log (PM_STATUS_READY in src/include/utils/pidfile.h).
-    private const string Script = """sed -n 8p "$1/postmaster.pid" | grep -q '^ready' && shift && exec psql "$@" """;
+    private const string Script =
+        """sed -n 8p "$1/postmaster.pid" | grep -q '^ready' && PATH=$2:$PATH && shift 2 && exec psql "$@" """;
 
     private const string Query =
         "SELECT CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() END, "
@@ -19,7 +20,8 @@ internal sealed record StandaloneState(bool IsPaused, int? Timeline, DateTimeOff
         StandaloneServer server, INode node, CancellationToken cancellation)
     {
         var psql = Psql.OnCluster(server.Reached, Query).ToObserving().Arguments;
-        var command = new ObservingCommand("sh", ["-c", Script, "sh", server.DataDirectory, .. psql])
+        string[] arguments = ["-c", Script, "sh", server.DataDirectory, server.BinDirectory, .. psql];
+        var command = new ObservingCommand("sh", arguments)
         {
             User = server.Settings.User,
             Title = "the query for the state of the recovery",

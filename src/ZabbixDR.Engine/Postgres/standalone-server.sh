@@ -79,10 +79,11 @@ control() {
         case $values in *'pg_controldata: warning: '* | *'WARNING: '*) ;; *) printf '%s\n' "$values" ;; esac
     done
 }
-largest() { control | awk -F: -v name="$1 setting" '$1 == name && $2 + 0 > most { most = $2 + 0 } END { print most + 0 }'; }
+controls=$(control)
+largest() { printf '%s\n' "$controls" | awk -F: -v name="$1 setting" '$1 == name && $2 + 0 > most { most = $2 + 0 } END { print most + 0 }'; }
 # These shape the WAL that it writes. With track_commit_timestamp off, it would delete the commit times.
 for name in wal_level wal_log_hints track_commit_timestamp; do
-    value=$(control | sed -n "s/^$name setting: *//p" | grep -vx minimal | tail -n 1)
+    value=$(printf '%s\n' "$controls" | sed -n "s/^$name setting: *//p" | grep -vx minimal | tail -n 1)
     if [ -n "$value" ]; then set -- -c "$name=$value" "$@"; fi
 done
 # A temporary copy reads all chunks of a table in one query, so it gets more locks. Recovered data must keep its limit:

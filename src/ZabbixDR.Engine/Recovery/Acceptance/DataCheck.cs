@@ -64,7 +64,13 @@ internal sealed partial class DataCheck
 
     /// <summary>The program and arguments that check the data, as its owner.</summary>
     public static string[] Command(StandaloneServer server) =>
-        ["sh", "-c", s_script, "zabbixdr", server.Folder, new Psql(server.Reached).ToString(), .. s_arguments];
+    [
+        "sh", "-c", s_script, "zabbixdr", server.Folder,
+
+        // Debian's /usr/bin/psql is a Perl script, which takes five times as long to start as the server's own psql.
+        $"PATH={ShellQuoting.Quote([server.BinDirectory])}:$PATH {new Psql(server.Reached)}",
+        .. s_arguments,
+    ];
 
     private DamagedData? FindDamage()
     {

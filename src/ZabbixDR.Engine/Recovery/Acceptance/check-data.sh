@@ -31,10 +31,10 @@ fi
 # Of several schemas with Zabbix's tables, take the one that a Zabbix server has reported to last.
 ask schema "$schemas" || exit 0
 [ -n "$answer" ] || exit 0
-newest=-1
+newest=-1 count=$(printf '%s\n' "$answer" | wc -l)
 while IFS='|' read -r oid _ has_reports owner; do
     last=0
-    if [ "$has_reports" = t ]; then
+    if [ "$has_reports" = t ] && [ "$count" -gt 1 ]; then
         reports="SET lock_timeout = '3s'; COPY ha_node (lastaccess) TO STDOUT (NULL '0')"
         last=$(echo "$(in_schema "$oid") $reports" | eval "$psql" 2>/dev/null | sort -n | tail -n 1)
     fi

@@ -119,13 +119,8 @@ internal sealed class SimulatedPostgres(Action<string> violate)
         }
 
         var data = node.Files.Find(server.Serves!)!.Cluster!;
-        if (arguments[^1].Contains("pg_wal_replay_resume", StringComparison.Ordinal))
+        if (data.IsRestored && arguments[^1] == "SELECT pg_wal_replay_resume() WHERE pg_is_in_recovery()")
         {
-            if (!data.IsRestored)
-            {
-                return new CommandResult(1, "", "ERROR:  recovery is not in progress\n");
-            }
-
             EndRecovery(node, data, server.Folder);
         }
 

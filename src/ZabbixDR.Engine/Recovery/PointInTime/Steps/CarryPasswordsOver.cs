@@ -38,8 +38,9 @@ internal sealed record CarryPasswordsOver : StandaloneServerStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        await EnsureAsync(cancellation).ConfigureAwait(false);
-        var before = await NodeFiles.ReadTextAsync(Seen, File, cancellation).ConfigureAwait(false) ?? "";
+        var reading = NodeFiles.ReadTextAsync(Seen, File, cancellation);
+        await Task.WhenAll(EnsureAsync(cancellation), reading).ConfigureAwait(false);
+        var before = await reading.ConfigureAwait(false) ?? "";
         var recovered = await Server.AskAsync(
             Changed, Psql.MaintenanceDatabase, s_limit, cancellation, RolePasswords.Query).ConfigureAwait(false);
         var difference = RolePasswords.Compare(before.Split('\n'), recovered.Split('\n'));

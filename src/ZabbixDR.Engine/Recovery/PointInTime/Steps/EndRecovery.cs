@@ -38,12 +38,8 @@ internal sealed record EndRecovery : StandaloneServerStep
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         await EnsureAsync(cancellation).ConfigureAwait(false);
-        if (await IsInRecoveryAsync(cancellation).ConfigureAwait(false))
-        {
-            var resume = Psql.OnCluster(Server.Reached, Statement) with { TimeLimit = s_limit };
-            await resume.RunAsync(Changed, cancellation).ConfigureAwait(false);
-        }
-
+        var resume = Psql.OnCluster(Server.Reached, $"{Statement} WHERE pg_is_in_recovery()");
+        await (resume with { TimeLimit = s_limit }).RunAsync(Changed, cancellation).ConfigureAwait(false);
         var (reading, log) = await Server.UntilAsync(Seen, now => now.IsReady, _ => { }, cancellation)
             .ConfigureAwait(false);
         if (!log.IsReady)
@@ -51,9 +47,4 @@ internal sealed record EndRecovery : StandaloneServerStep
             throw ServerEnded(reading.State, log);
         }
     }
-
-    private async Task<bool> IsInRecoveryAsync(CancellationToken cancellation) =>
-        await StandaloneState.ReadAsync(Server, Seen, cancellation).ConfigureAwait(false) is { } state
-            ? state.Timeline is null
-            : !(await Server.LookAsync(Seen, cancellation).ConfigureAwait(false)).Log.IsReady;
 }

@@ -32,11 +32,11 @@ internal sealed record ExamineRecoveredData : ExaminingStep
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         await EnsureAsync(cancellation).ConfigureAwait(false);
-        var inUse = await DataSurvey.FileOf(Server.Run).ReadAsync(Seen, cancellation).ConfigureAwait(false);
-        var data = await ExamineAsync(Task.FromResult(inUse), cancellation).ConfigureAwait(false);
+        var inUse = DataSurvey.FileOf(Server.Run).ReadAsync(Seen, cancellation);
+        var data = await ExamineAsync(inUse, cancellation).ConfigureAwait(false);
         var findings = data.Describe(Requested);
         messages.Warn(findings);
-        if (inUse is not null && WouldStopMonitoring(data))
+        if (data.Now is not null && WouldStopMonitoring(data))
         {
             var text = string.Join('\n', Advice(data).Prepend($"On {Node}, {data.Mismatch!.Text}."));
             var answer = await AskAsync(new(text, "Put this data into service?"), cancellation).ConfigureAwait(false);

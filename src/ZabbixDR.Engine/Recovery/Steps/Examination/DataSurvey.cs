@@ -39,17 +39,13 @@ internal sealed record DataSurvey(
     public static async Task<DataSurvey> ReadAsync(QueriedServer server, CancellationToken cancellation)
     {
         var reading = ReadZabbixAsync(server, cancellation);
-        var tables = new Dictionary<string, SurveyedTable[]?>(StringComparer.Ordinal);
-        var unread = new List<string>();
-        foreach (var database in await server.ListDatabasesAsync(cancellation).ConfigureAwait(false))
-        {
-            // It may accept no connections.
-            var (found, why) = await QueriedServer.TryAsync(
-                () => server.ReadAsync<SurveyedTable[]>(database, s_tables, cancellation)).ConfigureAwait(false);
-            tables[database] = why is null ? found ?? [] : null;
-            unread.AddRange(why is null ? [] : [$"database {database} ({why})"]);
-        }
-
+        var databases = await server.TryInEachAsync(
+            database => server.ReadAsync<SurveyedTable[]>(database, s_tables, cancellation), cancellation)
+            .ConfigureAwait(false);
+        var tables = databases.ToDictionary(
+            one => one.Database, one => one.Failure is null ? one.Value ?? [] : null, StringComparer.Ordinal);
+        var unread = databases.Where(one => one.Failure is not null)
+            .Select(one => $"database {one.Database} ({one.Failure})");
         var (zabbix, failures) = await reading.ConfigureAwait(false);
         return new DataSurvey(tables, zabbix, [.. unread, .. failures]);
     }

@@ -47,14 +47,18 @@ internal sealed record PrepareRecoveredData : PreparingStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        await EnsureAsync(cancellation).ConfigureAwait(false);
-        var notes = await CutoverNotes.FileOf(Server.Run).ReadAsync(Seen, cancellation).ConfigureAwait(false)
+        var noted = CutoverNotes.FileOf(Server.Run).ReadAsync(Seen, cancellation);
+        var examined = ExaminedData.FileOf(Server.Run).ReadAsync(Seen, cancellation);
+        await Task.WhenAll(EnsureAsync(cancellation), noted, examined).ConfigureAwait(false);
+        var listing = Recovered.ReadAsync<string[]>(Psql.MaintenanceDatabase, Prepared, cancellation);
+        var notes = await noted.ConfigureAwait(false)
             ?? Chosen ?? new CutoverNotes(HoldAlerts: false, SuspendRetention: false);
         var (held, seen, traps) = (new Holdbacks(), new List<PgRecoveryFinding>(), notes.TrapPosition);
         var hasChoices = notes.GoesBack || notes.HoldAlerts || notes.SuspendRetention;
         if (Chosen is not null || hasChoices || notes.Locked.Count > 0)
         {
-            var data = await ExamineAsync(notes, cancellation).ConfigureAwait(false);
+            var first = await examined.ConfigureAwait(false);
+            var data = await ExamineAsync(first, notes, cancellation).ConfigureAwait(false);
             seen.AddRange(await DescribeAsync(data, notes, cancellation).ConfigureAwait(false));
             held = await DecideAsync(data, notes, cancellation).ConfigureAwait(false);
             if (Chosen is not null && data.Note(notes).WhyNoHistory is { } why)
@@ -69,21 +73,19 @@ internal sealed record PrepareRecoveredData : PreparingStep
 
         var rows = await ApplyAsync(held, StopsZabbix, traps, cancellation).ConfigureAwait(false);
         await SuspendAsync(held, cancellation).ConfigureAwait(false);
-        var prepared = await Recovered.ReadAsync<string[]>(Psql.MaintenanceDatabase, Prepared, cancellation)
-            .ConfigureAwait(false);
         seen.AddRange(Findings.Listing(
             "prepared",
             "prepared transactions that hold their locks until COMMIT PREPARED or ROLLBACK PREPARED:",
-            prepared ?? []));
+            await listing.ConfigureAwait(false) ?? []));
         _look = Report(rows, [.. seen, .. held.Findings], held.ToDo, messages);
     }
 
     // The changes delete what the examination counts, so a repeated step takes the data from its first attempt.
-    private async Task<ExaminedData> ExamineAsync(CutoverNotes notes, CancellationToken cancellation)
+    private async Task<ExaminedData> ExamineAsync(
+        ExaminedData? first, CutoverNotes notes, CancellationToken cancellation)
     {
-        var file = ExaminedData.FileOf(Server.Run);
         var later = ReadLaterAsync(cancellation);
-        if (await file.ReadAsync(Seen, cancellation).ConfigureAwait(false) is { } first)
+        if (first is not null)
         {
             return first with { Now = await later.ConfigureAwait(false) };
         }
@@ -92,7 +94,8 @@ internal sealed record PrepareRecoveredData : PreparingStep
             .ConfigureAwait(false);
         data = await (data with { Mismatch = null }).WithOverdueAsync(Recovered, InUse, notes, cancellation)
             .ConfigureAwait(false);
-        await file.WriteAsync(Changed, data with { Now = null }, cancellation).ConfigureAwait(false);
+        await ExaminedData.FileOf(Server.Run).WriteAsync(Changed, data with { Now = null }, cancellation)
+            .ConfigureAwait(false);
         return data;
     }
 

@@ -41,26 +41,24 @@ internal sealed record RetentionJob(string Name, string Suspend, string Resume)
     public static async Task<(IReadOnlyList<RetentionJob> Jobs, IReadOnlyList<string> Unread)> FindAsync(
         QueriedServer copy, CancellationToken cancellation)
     {
-        var (jobs, unread) = (new List<RetentionJob>(), new List<string>());
-        foreach (var database in await copy.ListDatabasesAsync(cancellation).ConfigureAwait(false))
-        {
-            var (found, failure) = await QueriedServer.TryAsync(() => FindInAsync(database)).ConfigureAwait(false);
-            jobs.AddRange(found ?? []);
-            unread.AddRange(failure is null ? [] : [$"jobs of database {database} ({failure})"]);
-        }
+        var databases = await copy.TryInEachAsync(FindInAsync, cancellation).ConfigureAwait(false);
+        var results = databases.SelectMany(database => database.Value ?? []).ToList();
+        var failed = databases.Where(one => one.Failure is not null)
+            .Select(one => $"jobs of database {one.Database} ({one.Failure})");
+        var jobs = from result in results
+                   from job in result.Parts.Found.Values.SelectMany(some => some)
+                   select job with { Owner = result.Owner };
+        return ([.. jobs], [.. results.SelectMany(result => result.Parts.ListFailures()), .. failed]);
 
-        return (jobs, unread);
-
-        async Task<List<RetentionJob>> FindInAsync(string database)
+        async Task<List<(TableOwner Owner, PartResults<Dictionary<string, RetentionJob[]>> Parts)>> FindInAsync(
+            string database)
         {
-            var found = new List<RetentionJob>();
+            List<(TableOwner, PartResults<Dictionary<string, RetentionJob[]>>)> found = [];
             var roles = await copy.ReadAsync<string[]>(database, Owners, cancellation).ConfigureAwait(false);
             foreach (var owner in (roles ?? []).Select(role => new TableOwner(database, role)))
             {
-                var results = await copy.AsOwnerAsync<Dictionary<string, RetentionJob[]>>(
-                    owner, s_find, null, cancellation).ConfigureAwait(false);
-                found.AddRange(results.Found.Values.SelectMany(some => some).Select(job => job with { Owner = owner }));
-                unread.AddRange(results.ListFailures());
+                var finding = copy.AsOwnerAsync<Dictionary<string, RetentionJob[]>>(owner, s_find, null, cancellation);
+                found.Add((owner, await finding.ConfigureAwait(false)));
             }
 
             return found;

@@ -49,11 +49,13 @@ internal sealed record AdvanceIds : StandaloneServerStep
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         var file = IdCounters.FileOf(Server.Run);
-        var saved = await file.ReadAsync(Seen, cancellation).ConfigureAwait(false);
-        var counters = Primary is null
-            ? saved
-            : await IdCounters.ReadAsync(new(RunNodes.Change(Primary), Server.Settings), cancellation)
-                .ConfigureAwait(false);
+        var stored = file.ReadAsync(Seen, cancellation);
+        var current = Primary is null
+            ? null
+            : IdCounters.ReadAsync(new(RunNodes.Change(Primary), Server.Settings), cancellation);
+        await Task.WhenAll(stored, current ?? Task.CompletedTask).ConfigureAwait(false);
+        var saved = await stored.ConfigureAwait(false);
+        var counters = current is null ? saved : await current.ConfigureAwait(false);
         if (IsSecond && saved is not null && saved.Covers(counters!))
         {
             // An interrupted attempt may have started it.

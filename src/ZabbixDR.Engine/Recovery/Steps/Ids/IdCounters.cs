@@ -31,24 +31,15 @@ internal sealed partial record IdCounters(
             + "name, sign * pg_sequence_last_value(seqrelid))) FROM sequences";
         var reading = QueriedServer.TryAsync(
             () => server.OnZabbixAsync<Dictionary<string, decimal>>(s_read, null, cancellation));
-        var (databases, listFailure) = await QueriedServer.TryAsync(() => server.ListDatabasesAsync(cancellation))
+        var (answers, listFailure) = await QueriedServer.TryAsync(() => server.TryInEachAsync(
+            database => server.ReadAsync<Dictionary<string, decimal>>(database, query, cancellation), cancellation))
             .ConfigureAwait(false);
-        List<string?> unread = [];
-        var sequences = new Dictionary<string, Dictionary<string, decimal>>(StringComparer.Ordinal);
-        foreach (var database in databases ?? [])
-        {
-            var (values, failure) = await QueriedServer.TryAsync(
-                () => server.ReadAsync<Dictionary<string, decimal>>(database, query, cancellation))
-                .ConfigureAwait(false);
-            unread.Add(failure);
-            if (values is { Count: > 0 })
-            {
-                sequences[database] = values;
-            }
-        }
-
+        var databases = answers ?? [];
+        var sequences = databases.Where(one => one.Value is { Count: > 0 })
+            .ToDictionary(one => one.Database, one => one.Value!, StringComparer.Ordinal);
         var (zabbix, zabbixFailure) = await reading.ConfigureAwait(false);
-        unread.InsertRange(0, [zabbixFailure, listFailure, .. zabbix?.ListFailures() ?? []]);
+        string?[] unread =
+            [zabbixFailure, listFailure, .. zabbix?.ListFailures() ?? [], .. databases.Select(one => one.Failure)];
         return new IdCounters(zabbix?.Found ?? [], sequences, [.. unread.OfType<string>()]);
     }
 
@@ -80,13 +71,14 @@ internal sealed partial record IdCounters(
     public async Task<IReadOnlyList<string>> AdvanceAsync(QueriedServer copy, CancellationToken cancellation)
     {
         var changed = new ChangedServer(copy);
+        var listing = copy.ListDatabasesAsync(cancellation);
         var limits = Zabbix.ToDictionary(counter => counter.Key, counter => counter.Value + Margin);
         var (zabbix, zabbixFailure) = limits.Count == 0
             ? default
             : await QueriedServer.TryAsync(() => changed.OnZabbixAsync<JsonElement>(s_advance, limits, cancellation))
                 .ConfigureAwait(false);
         List<string?> failures = [zabbixFailure, .. zabbix?.ListFailures() ?? []];
-        var databases = await copy.ListDatabasesAsync(cancellation).ConfigureAwait(false);
+        var databases = await listing.ConfigureAwait(false);
         foreach (var (database, values) in Sequences.Where(database => databases.Contains(database.Key)))
         {
             var (_, failure) = await QueriedServer.TryAsync(

@@ -4,7 +4,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 /// <summary>
 /// The recovered server or the one in use, for the queries of a step. A superuser reads only the catalog. Other tables
-/// are read as their owner, whose functions may run.
+/// are read as their owner, whose functions may run. An instance looks up the databases and that owner only once.
 /// </summary>
 /// <param name="Node">The server's node.</param>
 /// <param name="Settings">How the server is reached.</param>
@@ -18,7 +18,13 @@ internal sealed record QueriedServer(INode Node, PostgresSettings Settings, bool
     // A transaction that the recovery has left out keeps its locks. So may one that hangs on the server in use.
     private const string ShortWaits = "SET lock_timeout = '1s'; SET statement_timeout = '1min'; SET jit = off;\n";
 
+    // With the query on Zabbix's tables, these fit into the three connections that are reserved for superusers.
+    private const int DatabasesAtOnce = 2;
+
     private static readonly string s_body = EmbeddedText.Read("run-parts.sql");
+
+    private Task<string[]?>? _databases;
+    private Task<ZabbixSchema?>? _schema;
 
     /// <summary>
     /// Does work whose failure must not prevent a recovery. Only a lost node or a lost lock is still an error.
@@ -33,7 +39,24 @@ internal sealed record QueriedServer(INode Node, PostgresSettings Settings, bool
     }
 
     public async Task<IReadOnlyList<string>> ListDatabasesAsync(CancellationToken cancellation) =>
-        await ReadAsync<string[]>(Psql.MaintenanceDatabase, Databases, cancellation).ConfigureAwait(false) ?? [];
+        await Once(ref _databases, () => ReadAsync<string[]>(Psql.MaintenanceDatabase, Databases, cancellation))
+            .ConfigureAwait(false) ?? [];
+
+    /// <summary>Does work in each database, as <see cref="TryAsync"/> does. Some may accept no connections.</summary>
+    /// <exception cref="DrException">The databases cannot be listed.</exception>
+    public async Task<IReadOnlyList<(string Database, T? Value, string? Failure)>> TryInEachAsync<T>(
+        Func<string, Task<T>> work, CancellationToken cancellation)
+        where T : class?
+    {
+        var answers = new List<(string, T?, string?)>();
+        foreach (var some in (await ListDatabasesAsync(cancellation).ConfigureAwait(false)).Chunk(DatabasesAtOnce))
+        {
+            var tried = await Task.WhenAll(some.Select(name => TryAsync(() => work(name)))).ConfigureAwait(false);
+            answers.AddRange(some.Zip(tried, (name, answer) => (name, answer.Value, answer.Failure)));
+        }
+
+        return answers;
+    }
 
     /// <summary>Runs SQL on the catalog that returns JSON; null for no answer.</summary>
     public async Task<T?> ReadAsync<T>(string database, string query, CancellationToken cancellation)
@@ -54,12 +77,13 @@ internal sealed record QueriedServer(INode Node, PostgresSettings Settings, bool
     public async Task<TableOwner> FindZabbixOwnerAsync(CancellationToken cancellation)
     {
         var database = Settings.Database;
-        var schema = await ZabbixSchema
-            .FindAsync(statements => Call(database, string.Join(";\n", statements)).ReadAsync(Node, cancellation))
-            .ConfigureAwait(false);
+        var schema = await Once(ref _schema, () => ZabbixSchema.FindAsync(AskAsync)).ConfigureAwait(false);
         return schema is { Owner: { } owner }
             ? new(database, owner, schema.Oid)
             : throw ZabbixContent.ZabbixTablesMissing(Node, database);
+
+        Task<string> AskAsync(string[] statements) =>
+            Call(database, string.Join(";\n", statements)).ReadAsync(Node, cancellation);
     }
 
     /// <summary>Runs named queries as a role.</summary>
@@ -86,6 +110,9 @@ internal sealed record QueriedServer(INode Node, PostgresSettings Settings, bool
 
     public PartResults<T> ParseParts<T>(string answer) =>
         Parse<PartResults<T>>(answer) ?? throw QueryAnswerUnreadable();
+
+    private static Task<T> Once<T>(ref Task<T>? known, Func<Task<T>> read) =>
+        known is { IsFaulted: false, IsCanceled: false } ? known : known = read();
 
     private T? Parse<T>(string answer)
         where T : class

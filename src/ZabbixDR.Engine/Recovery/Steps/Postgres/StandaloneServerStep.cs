@@ -8,10 +8,12 @@ namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 /// <summary>A step that uses the server which the run itself starts on the restored data.</summary>
 internal abstract record StandaloneServerStep : NodeStep
 {
+    private QueriedServer? _recovered;
+
     public required StandaloneServer Server { get; init; }
 
     /// <summary>The server, for SQL.</summary>
-    protected QueriedServer Recovered => new(Changed, Server.Reached, IsCopy: true);
+    protected QueriedServer Recovered => _recovered ??= new(Changed, Server.Reached, IsCopy: true);
 
     public override IEnumerable<Prerequisite> Needs() =>
         [
@@ -28,6 +30,8 @@ internal abstract record StandaloneServerStep : NodeStep
     /// <exception cref="DrException"><c>ServerEnded</c>, and those of the node.</exception>
     protected async Task EnsureAsync(CancellationToken cancellation)
     {
+        // At a later target, it may have other databases.
+        _recovered = null;
         if (await Server.AnswersAtTargetAsync(Seen, cancellation).ConfigureAwait(false))
         {
             return;
