@@ -130,9 +130,6 @@ internal static class SimulatedChanges
             case ("sh", ["-c", var script, _, _, var begun, .. var rest])
                 when SimulatedScripts.NameOf(script) == SimulatedScripts.RunAsOwner:
                 return Inner(node, number, begun, rest, input);
-            case ("sh", ["-c", var script, _, _, _, var begun, .. var rest])
-                when SimulatedScripts.NameOf(script) == SimulatedScripts.PrepareAsOwner:
-                return Inner(node, number, begun, rest, input);
             case ("sh", ["-c", var script, _, .. var given]):
                 return new SimulatedShell(node).Run(SimulatedScripts.NameOf(script), given, input);
             default:

@@ -9,11 +9,18 @@ internal sealed class SimulatedExchange(SimulatedNode node)
 {
     private SimulatedFiles Files => node.Files;
 
-    public CommandResult Receive(string work, int above, Stream input)
+    public CommandResult Receive(string[] folders, Stream input)
     {
-        Do(() => Files.Remove($"{work}/new"));
-        Do(() => Files.MakeDirectory($"{work}/new"));
-        return Unpack($"{work}/new", above, input);
+        foreach (var given in folders.Chunk(5))
+        {
+            var (work, content) = (given[2], new byte[int.Parse(given[3])]);
+            input.ReadExactly(content);
+            Do(() => Files.Remove($"{work}/new"));
+            Do(() => Files.MakeDirectory($"{work}/new"));
+            Unpack($"{work}/new", int.Parse(given[4]), new MemoryStream(content));
+        }
+
+        return SimulatedLooks.Ok();
     }
 
     /// <summary>tar, without so many leading folders of each name.</summary>
@@ -41,7 +48,13 @@ internal sealed class SimulatedExchange(SimulatedNode node)
         return SimulatedLooks.Ok();
     }
 
-    public CommandResult Put(string work, string folder, string from, string kept)
+    public CommandResult Put(string from, string kept, string[] folders)
+    {
+        folders.Chunk(3).ToList().ForEach(given => Put(given[2], given[1], from, kept));
+        return SimulatedLooks.Ok();
+    }
+
+    private void Put(string work, string folder, string from, string kept)
     {
         var (source, target) = ($"{work}/{from}", $"{work}/{kept}");
         foreach (var path in Files.In(source))
@@ -61,8 +74,6 @@ internal sealed class SimulatedExchange(SimulatedNode node)
             Do(() => Files.Move($"{folder}/{name}", $"{target}/{name}"));
             Do(() => Files.Remove(path));
         }
-
-        return SimulatedLooks.Ok();
     }
 
     private void Keep(string path, string target, string name)

@@ -39,13 +39,12 @@ internal static class SimulatedScripts
     public const string MoveAside = "MoveDataAside.Script";
     public const string MoveSettings = "MoveSettingsAside.Script";
     public const string OfOwner = "OwnerScript.Script";
-    public const string PrepareAsOwner = "PrepareFiles.Script";
     public const string PutBack = "put-data-back.sh";
-    public const string PutFiles = "put-files.sh";
+    public const string PutFiles = "ExchangeFiles.EachFolder";
     public const string AfterPut = "ExchangeFiles.After";
     public const string PutInPlace = "PutCopyInPlace.Script";
     public const string ReadInstance = "read-instance.sh";
-    public const string ReceiveFiles = "receive-files.sh";
+    public const string ReceiveFiles = "receive-folders.sh";
     public const string RestartService = "RestartService.Script";
     public const string Restore = "RestoreBeside.Script";
     public const string RestoreSet = "RestoreBackupSet.Script";

@@ -84,9 +84,9 @@ internal sealed record ReplaceAddresses : NodeStep
             await ExchangeFiles.FinishAsync(Changed, [], Prepared, reload: false, cancellation).ConfigureAwait(false);
         }
 
-        foreach (var folder in folders)
+        foreach (var put in ExchangeFiles.Put(folders, Work, "new", "old"))
         {
-            await Changed.RunAsync(ExchangeFiles.Put(folder, Work, "new", "old"), cancellation).ConfigureAwait(false);
+            await Changed.RunAsync(put, cancellation).ConfigureAwait(false);
         }
 
         await ExchangeFiles.FinishAsync(Changed, paths, Mark, ExchangeFiles.ChangesUnits(paths), cancellation)
@@ -133,7 +133,7 @@ internal sealed record ReplaceAddresses : NodeStep
         {
             tar.SetLength(tar.Length + TarScanner.EndSize);
             await PrepareFiles.SendAsync(
-                Changed, folder, Work, tar, (TimeLimit, MayChangeOwner: true), messages, cancellation)
+                Changed, new() { [folder] = tar }, Work, (TimeLimit, MayChangeOwner: true), messages, cancellation)
                 .ConfigureAwait(false);
         }
     }

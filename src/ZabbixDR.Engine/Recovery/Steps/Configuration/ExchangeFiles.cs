@@ -26,6 +26,17 @@ internal abstract record ExchangeFiles : NodeStep
         [ -z "$mark" ] || mark "$mark"
         """;
 
+    private const string EachFolder =
+        """
+        set -eu
+        put=$1 from=$2 kept=$3
+        shift 3
+        while [ $# -gt 0 ]; do
+            as_owner "$1" sh -c "$put" zabbixdr "$3" "$2" "$from" "$kept"
+            shift 3
+        done
+        """;
+
     private static readonly string s_put = NodeScript.Read("put-files.sh");
 
     /// <summary>The time limit. Renaming takes some milliseconds for each file.</summary>
@@ -68,20 +79,20 @@ internal abstract record ExchangeFiles : NodeStep
             ? StepState.NotDone("not all files are swapped")
             : StepState.Done(Outcome);
 
-    /// <summary>The command that exchanges the files in one folder.</summary>
-    internal static ChangingCommand Put(FolderToRestore folder, string run, string from, string kept) =>
-        AsOwner.Run(folder.Base, "sh", "-c", s_put, "zabbixdr", folder.Work(run), folder.Folder, from, kept) with
-        {
-            TimeLimit = Limit,
-            Title = $"a script that exchanges files in {folder.Folder}",
-        };
+    /// <summary>The commands that exchange the files, folder by folder.</summary>
+    internal static IEnumerable<ChangingCommand> Put(
+        IEnumerable<FolderToRestore> folders, string run, string from, string kept) =>
+        FolderToRestore.InBatches(folders, run).Select(batch =>
+            AsOwner.Script(EachFolder, [s_put, from, kept, .. batch.SelectMany(one => one.Arguments(run))]) with
+            {
+                TimeLimit = Limit,
+                Title = $"a script that exchanges files in {NameList.Of(batch.Select(one => one.Folder), 3)}",
+            });
 
-    /// <summary>Exchanges the files, folder by folder.</summary>
     protected async Task ExchangeAsync(IEnumerable<FolderToRestore> folders, CancellationToken cancellation)
     {
-        foreach (var folder in folders)
+        foreach (var put in Put(folders, Run, From, Kept))
         {
-            var put = Put(folder, Run, From, Kept);
             await Changed.RunAsync(put, cancellation).ConfigureAwait(false);
         }
 

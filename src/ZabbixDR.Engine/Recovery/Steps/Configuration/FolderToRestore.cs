@@ -53,6 +53,17 @@ internal sealed record FolderToRestore(string Folder, string Base, IReadOnlyList
         return Base == Folder ? work : $"{work}-{Folder[(Folder.LastIndexOf('/') + 1)..]}";
     }
 
+    /// <summary>Its base, the folder and the work folder of a run, as the scripts take them.</summary>
+    public string[] Arguments(string run) => [Base, Folder, Work(run)];
+
+    /// <summary>Divides folders among as few commands as their arguments allow, in the same order.</summary>
+    public static List<FolderToRestore[]> InBatches(IEnumerable<FolderToRestore> folders, string run)
+    {
+        var left = new Queue<FolderToRestore>(folders);
+        var batches = PathBatches.Of([.. left.Select(folder => string.Join(' ', folder.Arguments(run)))]);
+        return [.. batches.Select(batch => Array.ConvertAll(batch, _ => left.Dequeue()))];
+    }
+
     /// <summary>
     /// Sorts paths into folders. The deepest folder is first: a folder that gets another owner changes it after its
     /// files.

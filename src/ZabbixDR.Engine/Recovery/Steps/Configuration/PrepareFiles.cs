@@ -10,20 +10,9 @@ namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 /// </summary>
 internal sealed record PrepareFiles : NodeStep
 {
-    // A backup covers a directory whose parent another package creates. The package may not be installed yet.
-    private const string Script =
-        """
-        set -eu
-        make_parents() {
-            [ -d "$1/" ] || { make_parents "${1%/*}"; make_folder "$1" root 0755; }
-        }
-        make_parents "$1"
-        shift
-        as_owner "$@"
-        """;
-
     // Up to this size, a file may delay the answers of other commands: 1 s on a slow line (1 MB/s).
     private const int Small = 1024 * 1024;
+    private static readonly string s_each = NodeScript.Read("receive-folders.sh");
     private static readonly string s_receive = NodeScript.Read("receive-files.sh");
     private static readonly string s_make = NodeScript.Read("make-folders.sh");
 
@@ -73,31 +62,12 @@ internal sealed record PrepareFiles : NodeStep
         await using (sorted.ConfigureAwait(false))
         {
             await MakeFoldersAsync(messages, cancellation).ConfigureAwait(false);
-            foreach (var (folder, stream) in Folders.Zip(sorted.Streams))
-            {
-                await SendAsync(Changed, folder, Run, stream, (TimeLimit, MayChangeOwner), messages, cancellation)
-                    .ConfigureAwait(false);
-            }
+            var streams = Folders.Zip(sorted.Streams, (folder, stream) => (folder, (Stream)stream)).ToDictionary();
+            await SendAsync(Changed, streams, Run, (TimeLimit, MayChangeOwner), messages, cancellation)
+                .ConfigureAwait(false);
         }
 
         await Changed.RunAsync(AsOwner.Script("set -e; mark \"$1\"", Mark), cancellation).ConfigureAwait(false);
-    }
-
-    /// <summary>The command that unpacks a tar stream into the work folder of a run.</summary>
-    internal static ChangingCommand Receive(FolderToRestore to, string run, Stream content, params string[] options)
-    {
-        var (folder, work) = (to.Folder, to.Work(run));
-        var length = content.Length.ToString(CultureInfo.InvariantCulture);
-
-        // In the archive, the names begin with the node's.
-        var above = (folder.TrimEnd('/').Count(letter => letter == '/') + 1).ToString(CultureInfo.InvariantCulture);
-        string[] receive = ["sh", "-c", s_receive, "zabbixdr", work, folder, length, above, .. options];
-        return AsOwner.Script(Script, [folder, to.Base, .. receive]) with
-        {
-            Input = content,
-            Use = content.Length > Small ? ChannelUse.Bulk : ChannelUse.Command,
-            Title = $"a script that writes {work}",
-        };
     }
 
     private async Task MakeFoldersAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
@@ -115,37 +85,79 @@ internal sealed record PrepareFiles : NodeStep
         }
     }
 
-    /// <summary>Unpacks a tar stream into the work folder of a run.</summary>
+    /// <summary>Unpacks a tar stream for each folder into its work folder. Small streams share a command.</summary>
     internal static async Task SendAsync(
         IChangingNode node,
-        FolderToRestore folder,
+        Dictionary<FolderToRestore, Stream> streams,
         string run,
-        Stream stream,
         (TimeSpan TimeLimit, bool MayChangeOwner) rules,
         IProgress<OperationMessage>? messages,
         CancellationToken cancellation)
     {
-        stream.Position = 0;
-        var command = Receive(folder, run, stream) with { TimeLimit = rules.TimeLimit };
-        try
+        var areSmall = streams.Keys.ToLookup(folder => streams[folder].Length <= Small);
+        foreach (var batch in FolderToRestore.InBatches(areSmall[true], run).Concat(areSmall[false].Chunk(1)))
         {
-            await node.RunAsync(command, cancellation).ConfigureAwait(false);
+            await SendBatchAsync(batch).ConfigureAwait(false);
         }
-        catch (DrException failure) when (
-            failure.ProgramError.Contains("Cannot change ownership", StringComparison.Ordinal))
-        {
-            if (!rules.MayChangeOwner)
-            {
-                throw ConfigurationOwnerRefused(node.Name, folder.Folder, failure);
-            }
 
-            stream.Position = 0;
-            command = Receive(folder, run, stream, "--no-same-owner") with { TimeLimit = rules.TimeLimit };
-            await node.RunAsync(command, cancellation).ConfigureAwait(false);
-            var text = $"The files in {folder.Folder} on {node.Name} get the owner of that folder: root does not write "
-                + "there. Compare-DrConfiguration shows their old owners.";
-            messages?.Report(new OperationMessage(IsWarning: true, text));
+        async Task SendBatchAsync(FolderToRestore[] folders)
+        {
+            try
+            {
+                await UnpackAsync(folders, "--same-owner").ConfigureAwait(false);
+            }
+            catch (DrException failure) when (folders.Length > 1 && failure.ProgramError.Length > 0)
+            {
+                // tar does not say in which folder it has failed.
+                foreach (var folder in folders)
+                {
+                    await SendBatchAsync([folder]).ConfigureAwait(false);
+                }
+            }
+            catch (DrException failure) when (
+                failure.ProgramError.Contains("Cannot change ownership", StringComparison.Ordinal))
+            {
+                if (!rules.MayChangeOwner)
+                {
+                    throw ConfigurationOwnerRefused(node.Name, folders[0].Folder, failure);
+                }
+
+                await UnpackAsync(folders, "--no-same-owner").ConfigureAwait(false);
+                var text = $"The files in {folders[0].Folder} on {node.Name} get the owner of that folder: root does "
+                    + "not write there. Compare-DrConfiguration shows their old owners.";
+                messages?.Report(new OperationMessage(IsWarning: true, text));
+            }
         }
+
+        Task UnpackAsync(FolderToRestore[] folders, string owners) =>
+            node.RunAsync(Receive(folders, streams, run, owners) with { TimeLimit = rules.TimeLimit }, cancellation);
+    }
+
+    private static ChangingCommand Receive(
+        FolderToRestore[] folders, Dictionary<FolderToRestore, Stream> streams, string run, string owners)
+    {
+        var content = folders is [var only] ? streams[only] : new MemoryStream();
+        foreach (var part in folders.Select(folder => streams[folder]).Where(part => part != content))
+        {
+            part.Position = 0;
+            part.CopyTo(content);
+        }
+
+        content.Position = 0;
+        return AsOwner.Script(s_each, [s_receive, owners, .. folders.SelectMany(Arguments)]) with
+        {
+            Input = content,
+            Use = content.Length > Small ? ChannelUse.Bulk : ChannelUse.Command,
+            Title = $"a script that writes {NameList.Of(folders.Select(folder => folder.Work(run)), 3)}",
+        };
+
+        // In the archive, the names begin with the node's.
+        string[] Arguments(FolderToRestore to) =>
+        [
+            .. to.Arguments(run),
+            streams[to].Length.ToString(CultureInfo.InvariantCulture),
+            (to.Folder.TrimEnd('/').Count(letter => letter == '/') + 1).ToString(CultureInfo.InvariantCulture),
+        ];
     }
 
     private async Task<FolderStreams> SortAsync(CancellationToken cancellation)

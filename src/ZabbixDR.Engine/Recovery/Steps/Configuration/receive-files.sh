@@ -1,7 +1,7 @@
 # shellcheck shell=dash
 # Unpacks a tar stream into the work folder of a run. The account that owns the folder around it runs this.
 set -eu
-work=$1 folder=$2 length=$3 above=$4 owners=${5:---same-owner}
+work=$1 folder=$2 above=$3 owners=$4
 umask 077
 mkdir -p -- "$work/new"
 [ "$(stat -c %d -- "$work")" = "$(stat -L -c %d -- "$folder")" ] || {
@@ -10,10 +10,8 @@ mkdir -p -- "$work/new"
 }
 # What an attempt before has left. Nothing is in use yet.
 find "$work/new" -mindepth 1 -delete
-# The length marks the end of the content: SSH.NET signals the end of the input only after it has sent something.
-head -c "$length" | tar --extract --file=- --directory="$work/new" --strip-components="$above" \
-    --preserve-permissions "$owners" --acls --xattrs
-
+tar --extract --file=- --directory="$work/new" --strip-components="$above" --preserve-permissions "$owners" \
+    --acls --xattrs
 # A sync of each file spares the database's writes on the same disk, but takes minutes for some thousand files.
 if [ "$(find "$work" -type f -printf x | wc -c)" -gt 1000 ]; then
     sync --file-system -- "$work"

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Formats.Tar;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Compare;
@@ -6,6 +7,7 @@ using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Tests.Configuration;
 using ZabbixDR.Engine.Tests.Nodes;
+using ZabbixDR.Engine.Tests.PgBackRest;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Steps.Configuration;
 
@@ -33,6 +35,36 @@ public sealed class ExchangeFilesTests
         Assert.Empty(await DifferencesAsync(here, archive));
         await PutAsync(folders.Reverse(), "old", "undone");
         Assert.Equal(damaged, await StateAsync(here));
+    }
+
+    [RootFact]
+    public async Task Of_several_folders_only_the_one_that_root_cannot_write_changes_the_owner_of_its_files()
+    {
+        await using var here = new LocalConfiguration();
+        await using var node = LocalNode.Here();
+        await ShellAsync(here, "chmod 755 .; mkdir before foreign later; chown nobody foreign");
+        string[] names = ["before", "foreign", "later"];
+        var streams = names.Select(name => $"{here.Folder}/{name}")
+            .ToDictionary(folder => new FolderToRestore(folder, folder, [$"{folder}/file"]), WithFileOfRoot);
+        var messages = new Collected<OperationMessage>();
+
+        Task SendAsync(bool mayChangeOwner) => PrepareFiles.SendAsync(
+            node, streams, Run, (TimeSpan.FromMinutes(1), mayChangeOwner), messages, CancellationToken.None);
+        var refusal = await Assert.ThrowsAsync<DrException>(() => SendAsync(mayChangeOwner: false));
+        await SendAsync(mayChangeOwner: true);
+
+        Assert.Equal("ConfigurationOwnerRefused", refusal.Id);
+        Assert.Contains($"chown root {here.Folder}/foreign)", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"{here.Folder}/foreign on", Assert.Single(messages).Text, StringComparison.Ordinal);
+        Assert.Equal("root\nnobody\nroot\n", await ShellAsync(here, "stat -c %U */.zabbixdr-*/new/file"));
+
+        static Stream WithFileOfRoot(string folder)
+        {
+            var tar = new MemoryStream();
+            using var writer = new TarWriter(tar, leaveOpen: true);
+            writer.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, $"pg-a{folder}/file") { UserName = "root" });
+            return tar;
+        }
     }
 
     // Each point takes half a second. A run with the extended suite takes all of them.
@@ -116,21 +148,17 @@ public sealed class ExchangeFilesTests
         await using var streams = await FolderStreams.ReadAsync(
             reader, directory, "pg-a", folders, CancellationToken.None);
         await using var node = LocalNode.Here();
-        foreach (var (folder, stream) in folders.Zip(streams.Streams))
-        {
-            stream.Position = 0;
-            await node.RunAsync(PrepareFiles.Receive(folder, Run, stream), CancellationToken.None);
-        }
-
+        var parts = folders.Zip(streams.Streams, (folder, stream) => (folder, (Stream)stream)).ToDictionary();
+        await PrepareFiles.SendAsync(node, parts, Run, (TimeSpan.FromMinutes(1), false), null, CancellationToken.None);
         return folders;
     }
 
     private static async Task PutAsync(IEnumerable<FolderToRestore> folders, string from, string kept)
     {
         await using var node = LocalNode.Here();
-        foreach (var folder in folders)
+        foreach (var put in ExchangeFiles.Put(folders, Run, from, kept))
         {
-            await node.RunAsync(ExchangeFiles.Put(folder, Run, from, kept), CancellationToken.None);
+            await node.RunAsync(put, CancellationToken.None);
         }
     }
 
@@ -154,11 +182,8 @@ public sealed class ExchangeFilesTests
                 """);
         }
 
-        return folders.Any(folder =>
-        {
-            var command = ExchangeFiles.Put(folder, Run, from, kept);
-            return programs.Run(["setsid", "--wait", command.Program, .. command.Arguments]).Code != 0;
-        });
+        return ExchangeFiles.Put(folders, Run, from, kept)
+            .Any(put => programs.Run(["setsid", "--wait", put.Program, .. put.Arguments]).Code != 0);
     }
 
     private static async Task<IReadOnlyList<DrConfigurationDifference>> DifferencesAsync(

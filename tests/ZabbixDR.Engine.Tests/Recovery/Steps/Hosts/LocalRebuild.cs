@@ -139,14 +139,11 @@ internal sealed class LocalRebuild : IAsyncDisposable
         await using var streams =
             await FolderStreams.ReadAsync(reader, Session.Configuration.Directory(), Node.Name, folders, default);
         await using var node = LocalNode.Here();
-        foreach (var (folder, stream) in folders.Zip(streams.Streams))
+        var parts = folders.Zip(streams.Streams, (folder, stream) => (folder, (Stream)stream)).ToDictionary();
+        await PrepareFiles.SendAsync(node, parts, Run, (TimeSpan.FromMinutes(10), true), null, default);
+        foreach (var put in ExchangeFiles.Put(folders, Run, "new", "old"))
         {
-            await PrepareFiles.SendAsync(node, folder, Run, stream, (TimeSpan.FromMinutes(10), true), null, default);
-        }
-
-        foreach (var folder in folders)
-        {
-            await node.RunAsync(ExchangeFiles.Put(folder, Run, "new", "old"), default);
+            await node.RunAsync(put, default);
         }
     }
 }
