@@ -69,8 +69,11 @@ internal static class SimulatedLooks
                 node.Files.Text(from) ?? "", int.Parse(bytes["--bytes=+".Length..], CultureInfo.InvariantCulture) - 1)),
             ("sh", ["-c", var script, ..]) when script == SegmentSizes.Script => Ok($"{WalSegment.DefaultSize}\n"),
             ("pgbackrest", _) => node.Deployment.Repository.Read(arguments),
-            ("systemctl", ["show", "--property=UnitFileState", "--", .. var units]) => Ok(string.Join(
-                '\n', units.Select(one => $"UnitFileState={FileState(node, one)}\n"))),
+            ("systemctl", ["show", "--property=UnitFileState" or "--property=UnitFileState,Type", "--", .. var units])
+                => Ok(string.Join('\n', units.Select(one => $"UnitFileState={FileState(node, one)}\nType=simple\n"))),
+            ("systemctl", ["show", "--property=ActiveState", "--", .. var units]) => Ok(string.Join(
+                '\n',
+                units.Select(one => $"ActiveState={node.Units.GetValueOrDefault(one)?.ActiveState ?? "inactive"}\n"))),
             ("psql", _) when SimulatedPostgres.IsOwn(arguments) => SimulatedPostgres.Ask(node, arguments),
             ("psql", [.., "-c", ArchivedWal.Query or RolePasswords.Query]) => Ok(),
             ("psql", _) => Ok(Query(new StreamReader(input!).ReadToEnd())),

@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Configuration.Compare;
-using ZabbixDR.Engine.Runs.Waits;
+using ZabbixDR.Engine.Nodes.Units;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Systemd;
 
@@ -7,16 +7,12 @@ namespace ZabbixDR.Engine.Recovery.Steps.Systemd;
 internal static class FailedUnits
 {
     public static async Task<List<string>> FindAsync(
-        INode node, IEnumerable<string> units, CancellationToken cancellation)
+        INode node, IReadOnlyList<string> units, CancellationToken cancellation)
     {
-        var failed = new List<string>();
-        foreach (var unit in units)
-        {
-            var report = await UnitReport.ReadAsync(node, unit, cancellation).ConfigureAwait(false);
-            failed.AddRange(report.ActiveState is "active" or "reloading" ? [] : [unit]);
-        }
-
-        return failed;
+        var shown = units.Count == 0
+            ? []
+            : await UnitProperties.ReadAsync(node, units, "ActiveState", cancellation).ConfigureAwait(false);
+        return [.. units.Where((_, index) => shown[index]["ActiveState"] is not ("active" or "reloading"))];
     }
 
     /// <summary>Says that the units do not run, and quotes their logs.</summary>

@@ -10,7 +10,8 @@ namespace ZabbixDR.Engine.Recovery.Steps.Systemd;
 /// </summary>
 internal sealed record StartServices : NodeStep
 {
-    // systemd calls a unit of Type=simple started before its program has read its configuration.
+    // Only a unit of Type=notify tells systemd that it is ready. Any other counts as started before its program has
+    // read its configuration, or has opened its ports.
     private static readonly TimeSpan s_settle = TimeSpan.FromSeconds(1);
 
     public required string Run { get; init; }
@@ -57,8 +58,12 @@ internal sealed record StartServices : NodeStep
         var units = await WereStartedAsync(cancellation).ConfigureAwait(false)
             ? await FailedUnits.FindAsync(Seen, Units, cancellation).ConfigureAwait(false)
             : Units;
-        var commands = await Task.WhenAll(units.Select(unit => FindCommandsAsync(unit, cancellation)))
-            .ConfigureAwait(false);
+        var shown = units.Count == 0
+            ? []
+            : await UnitProperties.ReadAsync(Seen, units, "UnitFileState,Type", cancellation).ConfigureAwait(false);
+
+        // Enabling reloads systemd, which takes longer than most starts. Debian's packages enable their units.
+        var commands = units.Zip(shown, (name, own) => Start(name).Skip(own["UnitFileState"] == "enabled" ? 1 : 0));
         foreach (var command in commands.SelectMany(some => some))
         {
             try
@@ -71,8 +76,12 @@ internal sealed record StartServices : NodeStep
             }
         }
 
-        await Clock.DelayAsync(s_settle, cancellation).ConfigureAwait(false);
-        var pooler = Units.Intersect([AuxiliaryService.PoolerUnit(Deployment.Topology)]);
+        if (!Array.TrueForAll(shown, own => own["Type"] is "notify" or "notify-reload"))
+        {
+            await Clock.DelayAsync(s_settle, cancellation).ConfigureAwait(false);
+        }
+
+        List<string> pooler = [.. Units.Intersect([AuxiliaryService.PoolerUnit(Deployment.Topology)])];
         if (await FailedUnits.FindAsync(Seen, pooler, cancellation).ConfigureAwait(false) is [var unit])
         {
             var finding = await FailedUnits.DescribeAsync(Seen, [unit], cancellation).ConfigureAwait(false);
@@ -80,13 +89,6 @@ internal sealed record StartServices : NodeStep
         }
 
         await Changed.RunAsync(AsOwner.Script("set -e; mark \"$1\"", Mark), cancellation).ConfigureAwait(false);
-    }
-
-    // Enabling reloads systemd, which takes longer than most starts. Debian's packages enable their units themselves.
-    private async Task<ChangingCommand[]> FindCommandsAsync(string unit, CancellationToken cancellation)
-    {
-        var shown = await UnitProperties.ReadAsync(Seen, unit, "UnitFileState", cancellation).ConfigureAwait(false);
-        return shown["UnitFileState"] == "enabled" ? Start(unit)[1..] : Start(unit);
     }
 
     private async Task<bool> WereStartedAsync(CancellationToken cancellation) =>
