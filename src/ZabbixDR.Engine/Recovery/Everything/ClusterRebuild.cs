@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.Everything;
 
@@ -40,8 +41,14 @@ internal sealed class ClusterRebuild : RebuildLayout
     public override IEnumerable<DrPlanStep?> DuringRestore(DeploymentSession deployment, ClusterToRestore facts)
     {
         var etcd = EtcdOf(facts);
+        var cluster = string.Join(',', facts.Members.Select(member => member.InitialCluster));
         return
         [
+            // All members start together: each waits for a majority. Those of an earlier attempt are fenced by now.
+            .. PlanSteps.InParallel([
+                .. facts.Members.SelectMany(DataOnNewHost.MoveAside),
+                .. facts.Members.Select(member => JoinMember.Found(member, cluster)),
+            ]),
             WaitForEtcd.Plan(etcd),
             facts.Users is { } users ? CreateEtcdUsers.Plan(etcd[0], users) : null,
             facts.Settings is { } settings

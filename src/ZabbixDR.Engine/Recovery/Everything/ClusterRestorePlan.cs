@@ -91,27 +91,34 @@ public static class ClusterRestorePlan
         DeploymentSession deployment, ClusterRestoreRequest request, string run, CancellationToken cancellation)
     {
         Check(deployment, request);
-        var archives = request.Archives is { } paths
-            ? await ArchivesToRestore.CheckAsync(deployment, paths, cancellation).ConfigureAwait(false)
-            : null;
-        var hosts = await RebuildRules.ReadHostsAsync(deployment, cancellation).ConfigureAwait(false);
+        var reading = ReadNodeSettings.WithStateAsync(deployment, RebuildRules.Parts, cancellation);
+        return await OneLook.PlanAsync(() => MakeAsync(deployment, request, reading, run, cancellation))
+            .ConfigureAwait(false);
+    }
+
+    private static async Task<DrPlan> MakeAsync(
+        DeploymentSession deployment,
+        ClusterRestoreRequest request,
+        Task<DeploymentState> reading,
+        string run,
+        CancellationToken cancellation)
+    {
+        var (archives, hosts, state) = await RebuildRules.ReadAsync(deployment, request.Archives, reading, cancellation)
+            .ConfigureAwait(false);
         archives = archives is null ? null : await ArchivedAddresses
             .AddAsync(deployment, archives, request.AdmitNewAddress, cancellation).ConfigureAwait(false);
         hosts = await RebuildRules.RequirePreparedAsync(deployment, hosts, archives?.Nodes, cancellation)
-            .ConfigureAwait(false);
-        var state = await ReadNodeSettings.WithStateAsync(deployment, RebuildRules.Parts, cancellation)
             .ConfigureAwait(false);
         state = await RebuildLayout.Of(deployment.Topology).ExamineAsync(deployment, state, cancellation)
             .ConfigureAwait(false);
         RebuildRules.RequireLost(state);
         state.Drift.Require(RebuildAgreements.Database);
         RebuildRules.RequireNoUpgrade(hosts, isAllowed: request.UpgradeSchema || request.LeaveZabbixStopped);
-        var facts = await ClusterToRestore.ReadAsync(deployment, state, (hosts, archives), request, run, cancellation)
-            .ConfigureAwait(false);
-        var plan = Draft(deployment, state, facts, run).ToPlan(deployment, run, request);
-        var left = await OtherFilesLeft.ReadAsync(deployment, archives?.Nodes.Values ?? [], cancellation)
-            .ConfigureAwait(false);
-        return left.AddTo(plan);
+        var facts = ClusterToRestore.ReadAsync(deployment, state, (hosts, archives), request, run, cancellation);
+        var left = OtherFilesLeft.ReadAsync(deployment, archives?.Nodes.Values ?? [], cancellation);
+        await Task.WhenAll(facts, left).ConfigureAwait(false);
+        var plan = Draft(deployment, state, await facts.ConfigureAwait(false), run).ToPlan(deployment, run, request);
+        return (await left.ConfigureAwait(false)).AddTo(plan);
     }
 
     /// <summary>Refuses a deployment that is not lost, or lists the steps.</summary>
@@ -159,10 +166,6 @@ public static class ClusterRestorePlan
         var (target, replicas, set) = (facts.Target, facts.Replicas, facts.Path.Set);
         var (topology, postgres) = (deployment.Topology, deployment.Topology.Postgres!);
         var layout = RebuildLayout.Of(topology);
-        var (goal, timeline) = (facts.Goal, facts.Path.Timeline);
-        var settings = facts.StartsAt is null ? [] : UseSurvivingData.Settings(timeline);
-        var server = target.Standalone(deployment, set, target.DataDirectory, settings)
-            .EndingBefore(facts.Path.Gap?.Hole).Above(timeline, facts.Path.Use.HiddenTimeline);
 
         // Patroni builds the replicas from the first repository with sets. After a rollback to a kept set of another
         // one, none of those is in the new history. A newest set that is damaged, or of another database, must be
@@ -172,14 +175,11 @@ public static class ClusterRestorePlan
         var backupRepository = (needsReplicaSet ? facts.Path.Use.OfReplicas : null) ?? set.Repository;
         var backupNode = RepositoryHost.Of(deployment, backupRepository) ?? target.Node;
         var canKeep = RepositoryHost.Demand(topology, backupRepository).KeepsBackups;
-        var cluster = string.Join(',', facts.Members.Select(member => member.InitialCluster));
         var keepsHistory = facts is { HasLaterValues: true, Chosen.SkipHistory: false };
         List<INode> servers = [target.Node, .. replicas.Select(one => one.Node)];
         IEnumerable<DrPlanStep?> steps =
         [
-            // 1. Stop what the packages have started, apply the systems' settings, move old data aside, and found a
-            //    new etcd cluster. All members start together: each waits for a majority.
-            //    None may meet a member of an earlier attempt that still runs.
+            // 1. Stop what the packages have started, apply the systems' settings, and move the old database aside.
             .. PlanSteps.InParallel([
                 .. facts.Crons.Select(cron => cron.Stop()),
                 .. facts.Units.Select(one => HostFilesPlan.Fence(topology, one.Node, one.Unit, run)),
@@ -188,85 +188,51 @@ public static class ClusterRestorePlan
                 .. deployment.Nodes.All.Select(node => GuardKeptBackups.Plan(
                     topology, node, new([], [.. facts.Outgrown[node.Name]]), facts.Path.Use.KeptIn)),
                 .. facts.SystemSettings.Select(host => ApplySystemSettings.OnNewHost(host.Node, host.Settings, run)),
-                .. facts.Members.SelectMany(DataOnNewHost.MoveAside),
                 .. Start(node => !node.Definition.Roles.Contains(NodeRole.Postgres)),
                 .. StartTlsServers(),
-                .. facts.Members.Select(member => JoinMember.Found(member, cluster)),
                 .. facts.Replicas.Prepend(target).SelectMany(server => ClearData(server, facts, postgres.User, layout)),
             ]),
             TrustNewHostKeys.Plan(deployment, deployment.Nodes.All),
 
-            // 2. Archive the WAL that has survived, and empty the WAL volumes. Create etcd's users. Meanwhile, restore
-            //    PostgreSQL on one node, or take its own data, and recover it to the target, without Patroni.
+            // 2. Archive the WAL that has survived, and empty the WAL volumes. Then found a new etcd cluster, and
+            //    meanwhile recover PostgreSQL on one node, without Patroni.
             .. facts.OwnWal?.Archive(deployment, facts) ?? [],
             .. PlanSteps.InParallel(replicas.Prepend(target).Select(one => ClearWal(one, facts, postgres.User))),
-            .. PlanSteps.InParallel([
-                .. layout.DuringRestore(deployment, facts),
-                facts.StartsAt is null
-                    ? RestoreBackupSet.Plan(deployment, target, new(set, goal, timeline, target.DataDirectory))
-                    : UseSurvivingData.Plan(target, postgres.User, set),
-                facts.OwnWal?.AddTo(facts, postgres.User),
-                RecoverToTarget.Plan(target, server, goal) with
-                {
-                    Repository = set.Repository,
-                    EndOfSet = goal.Kind == RecoveryTargetKind.Immediate ? set.StoppedAt : null,
-                    StopsAtGap = facts is { StopsAtGap: true, StartsAt: null },
-                    NotAfter = facts.Path.Gap is null ? null : facts.Time,
-                },
-                CheckRecoveredData.Plan(target, server, goal, facts.Path) with
-                {
-                    Saved = facts.OwnWal?.Server == target ? facts.OwnWal.Saved : null,
-                    Checkpoint = facts.StartsAt?.ToString(),
-                    MayMiss = facts is { MayMissCommits: true, StartsAt: null },
-                    AcceptsDamage = facts.AcceptsDamage,
-                    ComparesZabbix = true,
-                },
-                SetServicePasswords
-                    .Plan(target.Node, server, layout.PatroniNodes(facts), facts.Zabbix.Select(one => one.Node))
-                    .WithoutChanges(),
-                AdvanceIds.Plan(target, server, primary: null),
-                PrepareRecoveredData.Plan(target, server, facts.Chosen, facts.Zabbix.Count > 0, primary: null) with
-                {
-                    Chosen = facts.Chosen,
-                },
-                StopStandaloneServer.Plan(target, server),
-                LinkWal.Plan(target, LayoutOf(target)),
-                .. layout.CorrectSettings(facts, postgres.User),
-            ]),
+            .. PlanSteps.SideBySide(layout.DuringRestore(deployment, facts), Recover(deployment, facts)),
 
             // 3. Start Patroni or PostgreSQL's own unit there. It becomes the primary, and Zabbix can start.
             .. layout.BeforeStart(facts),
             UnfenceUnit.Plan(target.Node, target.Unit, IsRecovered) with { PointOfNoReturn = true },
-            WaitForWrites.For(deployment, target.Node, "its new timeline", timeline, NoUndo),
-            .. PlanSteps.InParallel(deployment.Nodes.All.Where(RecordItems.IsFor)
-                .Select(node => RecordItems.Plan(node, target.Node, run))),
-            .. Start(node => node.Name == target.Node.Name),
-            facts.Zabbix.Count == 0 ? null : CompareZabbixSchema
-                .Plan(target.Node, BackUp(canKeep ? new(null, "before-upgrade") : null)).Before(facts.Zabbix) with
-            {
-                RefusesUpgrade = !facts.MayUpgradeSchema,
-            },
-            .. PlanSteps.InParallel(facts.Zabbix.Select(DrPlanStep (server) => facts.LeavesZabbixStopped
-                ? LiftFence.UntilStart(server.Node, server.Unit, enablesAlways: true)
-                : UnfenceUnit.Plan(server.Node, server.Unit, PrimaryIsUp))),
+            WaitForWrites.For(deployment, target.Node, "its new timeline", facts.Path.Timeline, NoUndo),
+            .. PlanSteps.SideBySide(
+                PlanSteps.InParallel(deployment.Nodes.All.Where(RecordItems.IsFor)
+                    .Select(node => RecordItems.Plan(node, target.Node, run))),
+                Start(node => node.Name == target.Node.Name),
+                [facts.Zabbix.Count == 0 ? null : CompareZabbix()]),
+            .. PlanSteps.InParallel([
+                .. facts.Zabbix.Select(DrPlanStep (server) => facts.LeavesZabbixStopped
+                    ? LiftFence.UntilStart(server.Node, server.Unit, enablesAlways: true)
+                    : UnfenceUnit.Plan(server.Node, server.Unit, PrimaryIsUp)),
+                .. RecordHistory.Plan(deployment, [target.Node, backupNode], [target.Node]),
+            ]),
 
-            // 4. Take a full backup on the new timeline. Then Patroni builds the replicas from it.
-            .. RecordHistory.Plan(deployment, [target.Node, backupNode], [target.Node]),
+            // 4. Take a full backup on the new timeline. Then Patroni builds the replicas from it. Meanwhile, the other
+            //    hosts enable their services at boot.
             BackUp(keep: null),
             .. PlanSteps.InParallel([
                 .. replicas.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, BuildsReplica)),
-                .. Start(node => replicas.Any(server => server.Node.Name == node.Name)),
+                .. Start(IsReplica),
+                .. facts.Services.Select(host => CronPause.StartUnpaused(host.Node, host.Units, run)),
+                .. Enable(node => !IsReplica(node)),
+                .. facts.Members.Select(RemoveDropIn.Tidy),
                 .. replicas.Select(server => WaitForReplica.Plan(server.Node, target.Node, set.DatabaseSize)),
             ]),
-            .. replicas.SelectMany(server => LinkWal.OfStandby(server, LayoutOf(server), target.Node)),
+            .. replicas.SelectMany(server => LinkWal.OfStandby(server, LayoutOf(facts, server), target.Node)),
+
+            // 5. Verify the result, carry the later history over, and clean up.
             .. PlanSteps.InParallel([
                 facts.Zabbix.Count == 0 || facts.LeavesZabbixStopped ? null : WaitForZabbix.Plan(),
-
-                // 5. Start all services at each boot from now on, carry the later history over, and clean up.
-                .. facts.Units.Except(facts.LeavesZabbixStopped ? facts.Zabbix : [])
-                    .GroupBy(service => service.Node, service => service.Unit)
-                    .Select(units => EnableUnits.Plan("enable", units.Key, [.. units])),
-                .. facts.Members.Select(RemoveDropIn.Tidy),
+                .. Enable(IsReplica),
                 .. facts.Layouts.Select(host => VerifyLayout.Plan(host.Node, host.Layout)),
             ]),
             !keepsHistory ? null : KeepHistory.Plan(target, postgres.User, set, []) with
@@ -289,16 +255,23 @@ public static class ClusterRestorePlan
             return step with { Primary = target.Node.Name };
         }
 
-        // The link of the old data may be newer than the archive.
-        IEnumerable<LayoutEntry> LayoutOf(ServerToRecover server) =>
-        [
-            .. facts.Found.GetValueOrDefault(server.Node.Name)?.Link ?? [],
-            .. facts.Layouts.Where(host => host.Node.Name == server.Node.Name).SelectMany(host => host.Layout),
-        ];
+        DrPlanStep CompareZabbix() => CompareZabbixSchema
+            .Plan(target.Node, BackUp(canKeep ? new(null, "before-upgrade") : null)).Before(facts.Zabbix) with
+        {
+            RefusesUpgrade = !facts.MayUpgradeSchema,
+        };
+
+        bool IsReplica(INode node) => replicas.Any(server => server.Node.Name == node.Name);
+
+        IEnumerable<DrPlanStep> Enable(Func<INode, bool> isNow) =>
+            from service in facts.Units.Except(facts.LeavesZabbixStopped ? facts.Zabbix : [])
+            where isNow(service.Node)
+            group service.Unit by service.Node into units
+            select EnableUnits.Plan("enable", units.Key, [.. units]);
 
         // The unit of a pooler may require that of Patroni.
         IEnumerable<DrPlanStep?> Start(Func<INode, bool> isNow) => facts.Services.Where(host => isNow(host.Node))
-            .Select(host => StartServices.Plan(host.Node, [.. host.Units.Where(unit => !IsTlsServer(unit))], run));
+            .Select(host => StartServices.Plan(host.Node, [.. host.Units.Where(IsOtherService)], run));
 
         // The restore and the backup connect to pgBackRest on other hosts, also on those of the replicas.
         IEnumerable<DrPlanStep?> StartTlsServers() => facts.Services
@@ -306,7 +279,59 @@ public static class ClusterRestorePlan
             .Select(step => step is null ? null : step with { Id = $"pgbackrest-{step.Node}" });
 
         static bool IsTlsServer(string unit) => unit.Contains("backrest", StringComparison.OrdinalIgnoreCase);
+
+        static bool IsOtherService(string unit) => !IsTlsServer(unit) && !CronPause.IsCron(unit);
     }
+
+    // Restores the backup, or takes the server's own data. The data is then recovered, tested and shut down.
+    private static IEnumerable<DrPlanStep?> Recover(DeploymentSession deployment, ClusterToRestore facts)
+    {
+        var (target, set, user) = (facts.Target, facts.Path.Set, deployment.Topology.Postgres!.User);
+        var (goal, timeline, layout) = (facts.Goal, facts.Path.Timeline, RebuildLayout.Of(deployment.Topology));
+        var settings = facts.StartsAt is null ? [] : UseSurvivingData.Settings(timeline);
+        var server = target.Standalone(deployment, set, target.DataDirectory, settings)
+            .EndingBefore(facts.Path.Gap?.Hole).Above(timeline, facts.Path.Use.HiddenTimeline);
+        return
+        [
+            facts.StartsAt is null
+                ? RestoreBackupSet.Plan(deployment, target, new(set, goal, timeline, target.DataDirectory))
+                : UseSurvivingData.Plan(target, user, set),
+            facts.OwnWal?.AddTo(facts, user),
+            RecoverToTarget.Plan(target, server, goal) with
+            {
+                Repository = set.Repository,
+                EndOfSet = goal.Kind == RecoveryTargetKind.Immediate ? set.StoppedAt : null,
+                StopsAtGap = facts is { StopsAtGap: true, StartsAt: null },
+                NotAfter = facts.Path.Gap is null ? null : facts.Time,
+            },
+            CheckRecoveredData.Plan(target, server, goal, facts.Path) with
+            {
+                Saved = facts.OwnWal?.Server == target ? facts.OwnWal.Saved : null,
+                Checkpoint = facts.StartsAt?.ToString(),
+                MayMiss = facts is { MayMissCommits: true, StartsAt: null },
+                AcceptsDamage = facts.AcceptsDamage,
+                ComparesZabbix = true,
+            },
+            SetServicePasswords
+                .Plan(target.Node, server, layout.PatroniNodes(facts), facts.Zabbix.Select(one => one.Node))
+                .WithoutChanges(),
+            AdvanceIds.Plan(target, server, primary: null),
+            PrepareRecoveredData.Plan(target, server, facts.Chosen, facts.Zabbix.Count > 0, primary: null) with
+            {
+                Chosen = facts.Chosen,
+            },
+            StopStandaloneServer.Plan(target, server),
+            LinkWal.Plan(target, LayoutOf(facts, target)),
+            .. layout.CorrectSettings(facts, user),
+        ];
+    }
+
+    // The link of the old data may be newer than the archive.
+    private static IEnumerable<LayoutEntry> LayoutOf(ClusterToRestore facts, ServerToRecover server) =>
+    [
+        .. facts.Found.GetValueOrDefault(server.Node.Name)?.Link ?? [],
+        .. facts.Layouts.Where(host => host.Node.Name == server.Node.Name).SelectMany(host => host.Layout),
+    ];
 
     /// <error>A rebuild was given both a time and the end of a backup set as its target.</error>
     private static DrException RebuildTargetAmbiguous() => DrException.Of(

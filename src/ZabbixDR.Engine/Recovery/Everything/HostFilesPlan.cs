@@ -33,17 +33,25 @@ public static class HostFilesPlan
         MakeAsync(deployment, request, RunIdentity.NewId(Clock.Now), cancellation);
 
     /// <summary>Makes the plan for a given run id.</summary>
-    internal static async Task<DrPlan> MakeAsync(
+    internal static Task<DrPlan> MakeAsync(
         DeploymentSession deployment, HostFilesRequest request, string run, CancellationToken cancellation)
     {
-        var archives = await ArchivesToRestore.CheckAsync(deployment, request.Archives, cancellation)
-            .ConfigureAwait(false);
-        var hosts = await RebuildRules.ReadHostsAsync(deployment, cancellation).ConfigureAwait(false);
-        var state = await ReadDeployment.ForChangeAsync(deployment, RebuildRules.Parts, cancellation)
+        var reading = ReadDeployment.ForChangeAsync(deployment, RebuildRules.Parts, cancellation);
+        return OneLook.PlanAsync(() => MakeAsync(deployment, request, reading, run, cancellation));
+    }
+
+    private static async Task<DrPlan> MakeAsync(
+        DeploymentSession deployment,
+        HostFilesRequest request,
+        Task<DeploymentState> reading,
+        string run,
+        CancellationToken cancellation)
+    {
+        var (archives, hosts, state) = await RebuildRules.ReadAsync(deployment, request.Archives, reading, cancellation)
             .ConfigureAwait(false);
         var layout = RebuildLayout.Of(deployment.Topology);
         state = await layout.ExamineAsync(deployment, state, cancellation).ConfigureAwait(false);
-        archives = await ArchivedAddresses.AddAsync(deployment, archives, request.AdmitNewAddress, cancellation)
+        archives = await ArchivedAddresses.AddAsync(deployment, archives!, request.AdmitNewAddress, cancellation)
             .ConfigureAwait(false);
         state = await ArchivedSettings.AddAsync(deployment, state, archives.Nodes.Values, [], cancellation)
             .ConfigureAwait(false);

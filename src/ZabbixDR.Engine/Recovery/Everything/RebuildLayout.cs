@@ -51,7 +51,7 @@ internal abstract class RebuildLayout
 
     public virtual IEnumerable<DrObservation> Observed(ClusterToRestore facts) => [];
 
-    /// <summary>The steps that other nodes do while the backup is restored.</summary>
+    /// <summary>The steps that run while the backup is restored.</summary>
     public virtual IEnumerable<DrPlanStep?> DuringRestore(DeploymentSession deployment, ClusterToRestore facts) => [];
 
     /// <summary>The nodes on which a Patroni has passwords that the recovered database must accept.</summary>

@@ -11,12 +11,28 @@ internal static class RebuildRules
 {
     public const StateParts Parts = StateParts.Etcd | StateParts.ServerProcesses;
 
-    /// <summary>Reads all hosts.</summary>
+    /// <summary>Reads the archives, if there are any, and all hosts, while the state is being read.</summary>
     /// <exception cref="DrException">
-    /// <c>HostsNotPrepared</c>, <c>LockHeld</c>, and those of a host that does not answer or is another one than the
-    /// topology names.
+    /// Those of the archives; else <c>HostsNotPrepared</c>, <c>LockHeld</c>, and those of a host that does not answer
+    /// or is another one than the topology names.
     /// </exception>
-    public static async Task<IReadOnlyList<NewHost>> ReadHostsAsync(
+    public static async Task<(ArchivesToRestore? Archives, IReadOnlyList<NewHost> Hosts, DeploymentState State)>
+        ReadAsync(
+            DeploymentSession deployment,
+            IReadOnlyDictionary<string, string>? paths,
+            Task<DeploymentState> state,
+            CancellationToken cancellation)
+    {
+        var hosts = ReadHostsAsync(deployment, cancellation);
+        var archives = paths is null ? null : ArchivesToRestore.CheckAsync(deployment, paths, cancellation);
+        await Task.WhenAll(archives ?? Task.CompletedTask, hosts, state).ConfigureAwait(false);
+        return (
+            archives is null ? null : await archives.ConfigureAwait(false),
+            await hosts.ConfigureAwait(false),
+            await state.ConfigureAwait(false));
+    }
+
+    private static async Task<IReadOnlyList<NewHost>> ReadHostsAsync(
         DeploymentSession deployment, CancellationToken cancellation)
     {
         var hosts = await NewHost.LookAsync(deployment, deployment.Nodes.All, cancellation).ConfigureAwait(false);

@@ -70,24 +70,26 @@ internal sealed record SiteFacts(IReadOnlyList<INode> Named, IReadOnlyList<HostT
             SiteErrors.RequirePrepared([.. named.Select(WithUninstalledServices)], archives.Nodes);
         }
 
-        if (database is not null && hosts.FindAll(host => host.ZabbixUnit is not null) is [_, ..] servers)
-        {
-            await RequireSameZabbixAsync(deployment, database, servers, cancellation).ConfigureAwait(false);
-        }
-
-        var joining = hosts.Select(host => host.Member).OfType<MemberToRejoin>();
+        // If several of them fail, the error of the first is thrown.
+        var zabbix = database is not null && hosts.FindAll(host => host.ZabbixUnit is not null) is [_, ..] servers
+            ? RequireSameZabbixAsync(deployment, database, servers, cancellation)
+            : Task.CompletedTask;
+        var move = SiteMove.ReadAsync(deployment, state, archives, hosts, cancellation);
+        var unfit = hosts.Exists(host => host.Server is not null)
+            ? FindUnfitBackupAsync(deployment, database!.Primary, cancellation)
+            : Task.FromResult<PgBackRestBackup?>(null);
+        var etcd = JoiningVersion.ReadAsync(hosts.Select(host => host.Member).OfType<MemberToRejoin>(), cancellation);
+        await Task.WhenAll(zabbix, move, unfit, etcd).ConfigureAwait(false);
         return new SiteFacts([.. named.Select(host => host.Node)], hosts)
         {
             Archives = archives.Observed,
             Notices = [.. named.Where((_, index) => lost[index] is not null).SelectMany(host => host.Notices)],
-            Move = await SiteMove.ReadAsync(deployment, state, archives, hosts, cancellation).ConfigureAwait(false),
+            Move = await move.ConfigureAwait(false),
             IsZabbixDown = database is { Zabbix: [_, ..] reports }
                 && !reports.Any(server => server.Status == ZabbixHaStatus.Active && WaitForZabbix.IsRunning(server)),
             DatabaseSize = database?.Size ?? 0,
-            UnfitBackup = hosts.Exists(host => host.Server is not null)
-                ? await FindUnfitBackupAsync(deployment, database!.Primary, cancellation).ConfigureAwait(false)
-                : null,
-            EtcdVersions = await JoiningVersion.ReadAsync(joining, cancellation).ConfigureAwait(false),
+            UnfitBackup = await unfit.ConfigureAwait(false),
+            EtcdVersions = await etcd.ConfigureAwait(false),
         };
     }
 

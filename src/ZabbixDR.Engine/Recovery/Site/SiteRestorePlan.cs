@@ -55,18 +55,28 @@ public static class SiteRestorePlan
     }
 
     /// <summary>Makes the plan for a given run id.</summary>
-    internal static async Task<DrPlan> MakeAsync(
+    internal static Task<DrPlan> MakeAsync(
         DeploymentSession deployment, SiteRestoreRequest request, string run, CancellationToken cancellation)
     {
         var nodes = request.Archives.Keys.Select(deployment.Nodes.Get).ToList();
         var servers = deployment.Topology.Postgres is not null
             ? StateParts.PatroniCluster | StateParts.ServerProcesses
             : StateParts.None;
+        var reading = ReadDeployment.ForChangeAsync(deployment, StateParts.Etcd | servers, cancellation);
+        return OneLook.PlanAsync(() => MakeAsync(deployment, request, nodes, reading, run, cancellation));
+    }
 
+    private static async Task<DrPlan> MakeAsync(
+        DeploymentSession deployment,
+        SiteRestoreRequest request,
+        List<INode> nodes,
+        Task<DeploymentState> reading,
+        string run,
+        CancellationToken cancellation)
+    {
         // If several of them fail, the error of the first is thrown.
         var hosts = NewHost.LookAsync(deployment, nodes, cancellation);
         var archives = ArchivesToRestore.CheckAsync(deployment, request.Archives, cancellation);
-        var reading = ReadDeployment.ForChangeAsync(deployment, StateParts.Etcd | servers, cancellation);
         await Task.WhenAll(hosts, archives, reading).ConfigureAwait(false);
         var state = await reading.ConfigureAwait(false);
         await OnlyServer.RequireAsync(deployment, state, cancellation).ConfigureAwait(false);
@@ -165,8 +175,11 @@ public static class SiteRestorePlan
             TrustNewHostKeys.Plan(deployment, hosts.Select(host => host.Node)),
 
             // 4. Replace the lost members of etcd: first remove them, then add the new ones one after the other.
-            .. site.LostMembers.Select(member => RemoveLostMember.Plan(member, site.Voters)),
-            .. Join(site),
+            //    The waits do not run meanwhile: one for a large replica would hold back an error of etcd for hours.
+            .. PlanSteps.SideBySide(
+                PlanSteps.InParallel(hosts.Select(
+                    host => CronPause.StartUnpaused(host.Node, CronPause.Without(host.Cron, host.Services), run))),
+                [.. site.LostMembers.Select(member => RemoveLostMember.Plan(member, site.Voters)), .. Join(site)]),
 
             // 5. Wait until all of them work, and start them at each boot from now on.
             .. PlanSteps.InParallel(
@@ -245,7 +258,7 @@ public static class SiteRestorePlan
                 ? BuildReplica(deployment.Topology.Postgres!.User, server, host.HasOldData)
                 : [],
             collects && primary is not null ? RecordItems.Plan(host.Node, primary, run) : null,
-            StartServices.Plan(host.Node, CronPause.Without(host.Cron, host.Services), run),
+            StartServices.Plan(host.Node, [.. host.Services.Where(one => !CronPause.IsCron(one))], run),
             host.ZabbixUnit is { } unit ? UnfenceUnit.Plan(host.Node, unit, ZabbixFollows) : null,
         ];
         return steps.OfType<DrPlanStep>();

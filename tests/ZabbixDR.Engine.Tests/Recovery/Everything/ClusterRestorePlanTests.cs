@@ -22,21 +22,18 @@ public sealed class ClusterRestorePlanTests
     private const string Run = "run";
     private readonly DrPlanStep[] _steps = Plan();
 
-    // Steps of different nodes that are in one section run at the same time.
     [Fact]
     public void What_needs_another_node_waits_for_it()
     {
-        var old = _steps.Where(step => step is FenceUnit or MoveDataAside).Max(Section);
-        var recovered = Section(_steps.OfType<StopStandaloneServer>().Single());
         var starts = _steps.OfType<UnfenceUnit>().Where(step => step.Unit == "patroni.service")
-            .ToDictionary(step => step.Node!, Section);
-        var backup = Section(_steps.OfType<TakeFullBackup>().Single());
+            .ToDictionary(step => step.Node!);
+        var old = _steps.Where(step => step is FenceUnit or MoveDataAside);
 
-        Assert.True(old < Section(_steps.OfType<WaitForEtcd>().Single()));
-        Assert.True(recovered < starts["pg-a"]);
-        Assert.True(Section(_steps.OfType<CreateEtcdUsers>().Single()) < starts["pg-a"]);
-        Assert.True(starts["pg-a"] < backup);
-        Assert.True(backup < starts["pg-b"]);
+        Assert.All(old, step => Assert.Contains(step.Id, Before(One<WaitForEtcd>())));
+        Assert.Contains(One<StopStandaloneServer>().Id, Before(starts["pg-a"]));
+        Assert.Contains(One<CreateEtcdUsers>().Id, Before(starts["pg-a"]));
+        Assert.Contains(starts["pg-a"].Id, Before(One<TakeFullBackup>()));
+        Assert.Contains(One<TakeFullBackup>().Id, Before(starts["pg-b"]));
     }
 
     [Fact]
@@ -45,9 +42,30 @@ public sealed class ClusterRestorePlanTests
         var joins = _steps.OfType<JoinMember>().ToList();
 
         Assert.Equal(3, joins.Count);
-        Assert.Single(joins.Select(Section).Distinct());
-        Assert.All(joins, join => Assert.Contains(
-            _steps.TakeWhile(step => step != join), step => step is MoveDataAside && step.Node == join.Node));
+        Assert.All(joins, join => Assert.Multiple(
+            () => Assert.DoesNotContain(joins, other => Before(join).Contains(other.Id)),
+            () => Assert.Contains($"move-aside-{join.Node}", Before(join)),
+            () => Assert.All(_steps.OfType<FenceUnit>(), fence => Assert.Contains(fence.Id, Before(join)))));
+    }
+
+    [Fact]
+    public void The_restore_does_not_wait_for_etcd() => Assert.DoesNotContain(
+        _steps.OfType<JoinMember>(), join => Before(One<StopStandaloneServer>()).Contains(join.Id));
+
+    [Fact]
+    public void Zabbix_waits_for_the_pooler_and_the_comparison_of_its_schema_but_not_for_cron()
+    {
+        var world = SimulatedDeployment.WithZabbix(0, reboots: false);
+        var facts = ClusterRebuildSimulationTests.Facts(world);
+        facts = facts with { Services = [(facts.Target.Node, ["cron.service", SimulatedHosts.Pooler])] };
+
+        var steps = ClusterRestorePlan.Steps(world.Session, Run, facts);
+
+        var before = Before(steps, steps.OfType<UnfenceUnit>().First(step => step.Unit == SimulatedZabbix.Unit));
+        Assert.Superset(
+            new HashSet<string> { "services-pg-a", "compare-zabbix", "record-items-zbx-1", "record-items-zbx-2" },
+            before);
+        Assert.DoesNotContain(Assert.Single(steps, one => one is StartServices { Units: ["cron.service"] }).Id, before);
     }
 
     [Theory]
@@ -68,8 +86,8 @@ public sealed class ClusterRestorePlanTests
         var stop = Assert.Single(_steps, step => step is StopUnit { Unit: "cron.service" });
         var start = Assert.Single(_steps, step => step is StartServices { Units: ["cron.service"] });
 
-        Assert.True(Section(stop) < Section(_steps.OfType<RestoreBackupSet>().Single()));
-        Assert.True(Section(start) > Section(_steps.OfType<TakeFullBackup>().Single()));
+        Assert.Contains(stop.Id, Before(One<RestoreBackupSet>()));
+        Assert.Contains(One<TakeFullBackup>().Id, Before(start));
     }
 
     [Theory]
@@ -110,8 +128,21 @@ public sealed class ClusterRestorePlanTests
         Assert.False(_steps.OfType<TakeFullBackup>().Single().UpgradesStanza);
     }
 
-    private int Section(DrPlanStep step) => _steps.TakeWhile(one => one.Id != step.Id).Append(step)
-        .Count(one => !one.Parallel);
+    private TStep One<TStep>() => _steps.OfType<TStep>().Single();
+
+    private HashSet<string> Before(DrPlanStep step) => Before(_steps, step);
+
+    // The ids of the steps that have ended when it begins.
+    private static HashSet<string> Before(DrPlanStep[] steps, DrPlanStep step)
+    {
+        var earlier = new Dictionary<string, HashSet<string>>();
+        StepOrder.Follow<string>(steps, (one, awaited) =>
+        {
+            earlier[one.Id] = [.. awaited, .. awaited.SelectMany(id => earlier[id])];
+            return one.Id;
+        });
+        return earlier[step.Id];
+    }
 
     private static DrPlanStep[] Plan(StanzaUse? use = null, int repository = 1)
     {

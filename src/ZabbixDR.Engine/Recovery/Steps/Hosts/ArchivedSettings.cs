@@ -19,44 +19,34 @@ internal static class ArchivedSettings
         IEnumerable<INode> running,
         CancellationToken cancellation)
     {
-        // These are dozens of short questions, which share one shell on each node.
-        var own = new SharedReads();
-        await using (own.ConfigureAwait(false))
+        var hosts = Task.WhenAll(
+            running.Select(node => ReadNodeSettings.WithCredentialsAsync(deployment, node, cancellation)));
+        var archived = Task.WhenAll(archives.Select(node => ReadAsync(deployment, node, cancellation)));
+        await Task.WhenAll(hosts, archived).ConfigureAwait(false);
+        var all = state.Descriptions with
         {
-            return await (SharedReads.Current ?? own).Start(ReadAllAsync).ConfigureAwait(false);
+            Hosts = await hosts.ConfigureAwait(false),
+            Archived = await archived.ConfigureAwait(false),
+        };
+        var differences = state.With(all).Drift.Differences;
+        if (differences.FirstOrDefault(one => one.Sides == Sides.ClusterAndArchive) is { } first)
+        {
+            var archive = archives.First(node => node.Files.Name == first.Node).Archive;
+            var others = all.Hosts.Select(host => host.Name).Except(all.Archived.Select(node => node.Name));
+            var earlier = await ReadAsync(deployment, archive, others, cancellation).ConfigureAwait(false);
+            all = all with { HostsInArchive = earlier };
         }
 
-        async Task<DeploymentState> ReadAllAsync()
+        if (!state.WasRead(StateParts.ServerRoles)
+            || state.Primary is not { AcceptsWrites: true, IsEmpty: false } primary)
         {
-            var hosts = Task.WhenAll(
-                running.Select(node => ReadNodeSettings.WithCredentialsAsync(deployment, node, cancellation)));
-            var archived = Task.WhenAll(archives.Select(node => ReadAsync(deployment, node, cancellation)));
-            await Task.WhenAll(hosts, archived).ConfigureAwait(false);
-            var all = state.Descriptions with
-            {
-                Hosts = await hosts.ConfigureAwait(false),
-                Archived = await archived.ConfigureAwait(false),
-            };
-            var differences = state.With(all).Drift.Differences;
-            if (differences.FirstOrDefault(one => one.Sides == Sides.ClusterAndArchive) is { } first)
-            {
-                var archive = archives.First(node => node.Files.Name == first.Node).Archive;
-                var others = all.Hosts.Select(host => host.Name).Except(all.Archived.Select(node => node.Name));
-                var earlier = await ReadAsync(deployment, archive, others, cancellation).ConfigureAwait(false);
-                all = all with { HostsInArchive = earlier };
-            }
-
-            if (!state.WasRead(StateParts.ServerRoles)
-                || state.Primary is not { AcceptsWrites: true, IsEmpty: false } primary)
-            {
-                return state.With(all);
-            }
-
-            var hashes = await RoleHashes
-                .ReadAsync(deployment.Postgres, deployment.Nodes.Get(primary.Name), cancellation)
-                .ConfigureAwait(false);
-            return state.With(all with { RoleHashes = hashes });
+            return state.With(all);
         }
+
+        var hashes = await RoleHashes
+            .ReadAsync(deployment.Postgres, deployment.Nodes.Get(primary.Name), cancellation)
+            .ConfigureAwait(false);
+        return state.With(all with { RoleHashes = hashes });
     }
 
     /// <summary>

@@ -19,13 +19,22 @@ internal sealed record CronPause(INode Node, string Unit)
     /// <summary>Null if the old host had no job of the administrator, or cron is not among the services.</summary>
     public static CronPause? Of(NewHost host, IEnumerable<string> services) =>
         host.ArchivedFiles.Any(path => s_jobs.Include(path) && !NeededFiles.IsOfModule(path))
-        && services.FirstOrDefault(unit => unit is "cron.service" or "crond.service") is { } cron
+        && services.FirstOrDefault(IsCron) is { } cron
             ? new(host.Node, cron)
             : null;
 
     /// <summary>The services that need not wait.</summary>
     public static IReadOnlyList<string> Without(CronPause? cron, IEnumerable<string> services) =>
         [.. services.Where(unit => unit != cron?.Unit)];
+
+    public static bool IsCron(string unit) => unit is "cron.service" or "crond.service";
+
+    /// <summary>Starts a cron that is not paused. No service needs it, so this step can run beside any other.</summary>
+    /// <returns>The step; null if cron is not among the services.</returns>
+    public static DrPlanStep? StartUnpaused(INode node, IEnumerable<string> services, string run) =>
+        StartServices.Plan(node, [.. services.Where(IsCron)], run) is { } step
+            ? step with { Id = $"jobs-{node.Name}" }
+            : null;
 
     /// <summary>An abandoned rebuild leaves cron enabled, but stopped. The next one must start it.</summary>
     public async Task<bool> IsStoppedAsync(CancellationToken cancellation) =>

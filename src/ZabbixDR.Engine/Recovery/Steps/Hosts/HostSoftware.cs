@@ -47,11 +47,13 @@ internal static partial class HostSoftware
                 .SelectMany(need => WithMountUnits(need, units.Own, files)),
             .. await AccountsOfJobsAsync(files, cancellation).ConfigureAwait(false),
         ];
-        var missing = await FindMissingAsync(host, needs, layout.Links, files, cancellation).ConfigureAwait(false);
+        var search = FindMissingAsync(host, needs, layout.Links, files, cancellation);
+        var facts = NodeFacts.ReadAsync(host.Node, cancellation);
+        await Task.WhenAll(search, facts).ConfigureAwait(false);
+        var (missing, now) = (await search.ConfigureAwait(false), await facts.ConfigureAwait(false));
         var required = missing.FindAll(need => need.IsRequired && !layout.WorksWithout(need));
         List<string> others = [.. layout.Blocked, .. host.Missing];
         var optional = missing.Except(required).Select(need => $"{need}").ToList();
-        var now = await NodeFacts.ReadAsync(host.Node, cancellation).ConfigureAwait(false);
         var ofServer = host.Node.Definition.Roles.Contains(NodeRole.Postgres) ? old?.Facts?.Packages : null;
         var packages = PackageList.Of(old);
         var lacking = packages.MissingOn(now);
