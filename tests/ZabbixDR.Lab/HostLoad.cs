@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Diagnostics.Metrics;
+using System.Diagnostics.Tracing;
 using System.Globalization;
 
 namespace ZabbixDR.Lab;
@@ -20,16 +20,9 @@ public sealed record HostLoad(IReadOnlyCollection<string> Sent, int Processes)
         var hosts = lab.Hosts.Select(host => host.Name).Where(lab.IsRunning).ToList();
         var idle = await CountAsync(lab, hosts, () => Task.Delay(s_idleTime));
 
-        var sent = new ConcurrentQueue<string>();
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = (counter, self) =>
-        {
-            if (counter.Name == "zabbixdr.commands") self.EnableMeasurementEvents(counter);
-        };
-        listener.SetMeasurementEventCallback<int>((_, _, tags, _) => sent.Enqueue($"{tags[0].Value}"));
-        listener.Start();
+        using var listener = new CommandListener();
         var busy = await CountAsync(lab, hosts, action);
-        return new HostLoad([.. sent], busy.Started - (int)(idle.Started * (busy.Time / idle.Time)));
+        return new HostLoad([.. listener.Sent], busy.Started - (int)(idle.Started * (busy.Time / idle.Time)));
     }
 
     /// <summary>
@@ -72,6 +65,21 @@ public sealed record HostLoad(IReadOnlyCollection<string> Sent, int Processes)
             var outcome = await lab.ExecCheckedAsync(host, "cat", "/proc/loadavg", "/proc/sys/kernel/pid_max");
             var words = outcome.Output.Split([' ', '\n']);
             return (Number(words[4]), Number(words[5]));
+        }
+    }
+
+    private sealed class CommandListener : EventListener
+    {
+        public ConcurrentQueue<string> Sent { get; } = [];
+
+        protected override void OnEventSourceCreated(EventSource eventSource)
+        {
+            if (eventSource.Name == "ZabbixDR") EnableEvents(eventSource, EventLevel.Informational);
+        }
+
+        protected override void OnEventWritten(EventWrittenEventArgs eventData)
+        {
+            if (eventData is { EventName: "CommandSent", Payload: [string name, ..] }) Sent.Enqueue(name);
         }
     }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using ZabbixDR.Engine.Nodes.Processes;
 using ZabbixDR.Engine.Nodes.Shells;
 using ZabbixDR.Engine.Nodes.Streams;
@@ -10,9 +9,6 @@ namespace ZabbixDR.Engine.Nodes;
 internal sealed class Node : IChangingNode, IAsyncDisposable
 {
     internal const int OutputLimit = 64 * 1024 * 1024;
-
-    // The lab's tests listen to it, so that a command cannot grow more expensive unseen.
-    private static readonly Counter<int> s_commands = new Meter("ZabbixDR").CreateCounter<int>("zabbixdr.commands");
 
     private readonly INodeTransport _transport;
     private readonly AccessSettings _access;
@@ -103,7 +99,7 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
 
     public async Task<Stream> ConverseAsync(ObservingCommand command, CancellationToken cancellation)
     {
-        Count(command);
+        Announce(command);
         var invocation = Invocation.Of(command, BecomeFor(command, cancellation), isConversation: true);
         INodeProcess? process = null;
         for (var isLast = false; process is null; isLast = true)
@@ -199,7 +195,7 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
         Func<bool> startAgain, CancellationToken cancellation)
     {
         await PrepareAsync(cancellation).ConfigureAwait(false);
-        Count(command);
+        Announce(command);
         command = command with { TimeLimit = Limits.Scale(command.TimeLimit) };
         using var limit = Clock.Limit(command.TimeLimit, cancellation);
         var start = command.Input is { CanSeek: true } input ? input.Position : 0;
@@ -283,11 +279,11 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
         }
     }
 
-    private void Count(NodeCommand command)
+    private void Announce(NodeCommand command)
     {
-        if (s_commands.Enabled)
+        if (NodeEvents.Log.IsEnabled())
         {
-            s_commands.Add(1, new("command", command.Name), new("node", Name));
+            NodeEvents.Log.CommandSent(command.Name, Name);
         }
     }
 
