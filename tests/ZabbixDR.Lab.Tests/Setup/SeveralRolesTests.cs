@@ -64,5 +64,9 @@ public sealed class SeveralRolesTests(LabFixture fixture) : IAsyncLifetime
             .RunCheckedAsync();
         Assert.Contains($"pg-siteB{Lab.HostPaths.EtcdFile}", listed.Output, StringComparison.Ordinal);
         Assert.Contains($"pg-siteB{Lab.HostPaths.PatroniFile}", listed.Output, StringComparison.Ordinal);
+
+        session.Run("Save-EtcdSnapshot").Require();
+        await ReadingLoad.RequireAsync(Lab, () => session.Run("Get-DrScenario").Require(), 190, 620);
+        await ReadingLoad.RequireAsync(Lab, () => session.Run("Test-DrReadiness").Require(), 550, 2800);
     }
 }

@@ -21,6 +21,8 @@ public sealed partial class SingleServerChainTests(LabFixture fixture) : SingleS
         await QueryAsync("SELECT pg_reload_conf()");
 
         await AdoptServerAsync();
+        await ReadingLoad.RequireAsync(Lab, () => Run("Get-DrScenario"), commands: 55, processes: 320);
+        await ReadingLoad.RequireAsync(Lab, () => Run("Test-DrReadiness"), commands: 152, processes: 900);
         await RestoreDeletedHostAsync();
         await LinkWalAsync("/srv/pg_wal");
         await RecoverWithCurrentSettingsAsync();
