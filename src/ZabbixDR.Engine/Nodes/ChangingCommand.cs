@@ -14,4 +14,9 @@ public sealed record ChangingCommand : NodeCommand
 
     /// <summary>Whether it only prepares a change, and leaves nothing that the user would notice.</summary>
     internal bool IsPreparatory { get; init; }
+
+    /// <summary>
+    /// Whether it does no harm if it runs twice, or after it was given up. Only then can it share a shell.
+    /// </summary>
+    internal bool IsRepeatable { get; init; }
 }

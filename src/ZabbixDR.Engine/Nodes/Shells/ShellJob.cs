@@ -26,7 +26,8 @@ internal sealed class ShellJob : INodeProcess
 
     /// <summary>Whether a command may run in a shared shell.</summary>
     public static bool Suits(NodeCommand command) =>
-        command is ObservingCommand { Use: ChannelUse.Command, Input: null or MemoryStream { Length: <= LargestInput } }
+        command is ObservingCommand or ChangingCommand { IsRepeatable: true }
+        && command is { Use: ChannelUse.Command, Input: null or MemoryStream { Length: <= LargestInput } }
         && command.TimeLimit <= s_longest && ExecLimit.Allows(command.Arguments);
 
     /// <summary>The shell's text that runs a command. The braces keep a part of it from running.</summary>

@@ -7,7 +7,7 @@ namespace ZabbixDR.Engine.Runs.Journals;
 /// <summary>
 /// The copies of a run's journal: on this machine, on the node of each step, and on one node of each site. When the run
 /// takes the lock, every node gets a copy, because a run that is resumed from another machine changes no node that does
-/// not know the plan.
+/// not know the plan. The start of a step that can simply be repeated reaches the other nodes with a later line.
 /// </summary>
 internal sealed class JournalCopies : IJournalCopies, IDisposable
 {
@@ -17,6 +17,7 @@ internal sealed class JournalCopies : IJournalCopies, IDisposable
     private readonly IProgress<OperationMessage>? _messages;
     private readonly ConcurrentDictionary<string, NodeCopy> _copies = new(StringComparer.Ordinal);
     private IDisposable? _held;
+    private DrPlan? _plan;
 
     /// <summary>Opens a journal.</summary>
     /// <param name="here">The journals of this machine.</param>
@@ -51,7 +52,12 @@ internal sealed class JournalCopies : IJournalCopies, IDisposable
             return;
         }
 
-        var others = line.Event == JournalEvent.Taken ? _nodes.Reached : _nodes.Witnesses;
+        var others = (line.Event, _plan?.Steps.FirstOrDefault(step => step.Id == line.Step)) switch
+        {
+            (JournalEvent.Taken, _) => _nodes.Reached,
+            (JournalEvent.Begun, { Node: { }, Idempotent: true, Destructive: false, PointOfNoReturn: false }) => [],
+            _ => _nodes.Witnesses,
+        };
         var copies = others.Where(other => other != node)
             .Select(other => TryCopyAsync(other, line.Run, cancellation)).ToList();
         if (node is not null && line.Event == JournalEvent.Begun)
@@ -71,7 +77,11 @@ internal sealed class JournalCopies : IJournalCopies, IDisposable
     public void Dispose() => _held?.Dispose();
 
     // Another version may have written a line, and must find in it what this one does not know.
-    private void Add(JournalLine line) => _text.Write(Encoding.UTF8.GetBytes($"{line.Text ?? line.ToJson()}\n"));
+    private void Add(JournalLine line)
+    {
+        _plan ??= line.Plan;
+        _text.Write(Encoding.UTF8.GetBytes($"{line.Text ?? line.ToJson()}\n"));
+    }
 
     private async Task TryCopyAsync(string name, string run, CancellationToken cancellation)
     {

@@ -57,6 +57,7 @@ internal static class RunJournals
                 User = "root",
                 Input = text is [] ? rest : null,
                 AcceptedExitCodes = [0, OtherLength],
+                IsRepeatable = true,
                 Title = $"a script that writes {path}",
             };
             if (await node.RunAsync(append, cancellation).ConfigureAwait(false) is { ExitCode: 0 })

@@ -75,6 +75,7 @@ internal abstract class GuardedNode : WrappedNode
             TimeLimit = command.TimeLimit,
             Input = command.Input,
             Use = command.Use,
+            IsRepeatable = command.IsRepeatable,
             Environment = command.Environment,
             AcceptedExitCodes = [.. command.AcceptedExitCodes, Refused],
             Title = command.Name,

@@ -35,10 +35,10 @@ internal static class NodeLock
     /// <exception cref="DrException"><c>LockUnreadable</c>, and those of <see cref="INode"/>.</exception>
     public static async Task<DrLock> ReadAsync(INode node, CancellationToken cancellation)
     {
-        var fence = await NodeFiles.ReadTextAsync(node, $"{Folder}/fence", cancellation, user: null)
-            .ConfigureAwait(false);
-        var owner = await NodeFiles.ReadTextAsync(node, $"{Folder}/lock", cancellation, user: null)
-            .ConfigureAwait(false);
+        var files = await Task.WhenAll(
+            NodeFiles.ReadTextAsync(node, $"{Folder}/fence", cancellation, user: null),
+            NodeFiles.ReadTextAsync(node, $"{Folder}/lock", cancellation, user: null)).ConfigureAwait(false);
+        var (fence, owner) = (files[0], files[1]);
         try
         {
             var number = string.IsNullOrWhiteSpace(fence) ? 0 : long.Parse(fence, CultureInfo.InvariantCulture);
