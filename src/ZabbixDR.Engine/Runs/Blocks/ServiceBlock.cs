@@ -76,15 +76,8 @@ internal static class ServiceBlock
     }
 
     /// <summary>Reads the state of the fence.</summary>
-    public static async Task<ServiceBlockState> LookAsync(INode node, string unit, CancellationToken cancellation)
-    {
-        // Every user can read the directories of systemd's units.
-        var file = NodeFiles.StatAsync(node, PathFor(unit), cancellation, user: null);
-        var shown = UnitProperties.ReadAsync(node, unit, "NeedDaemonReload", cancellation);
-        await Task.WhenAll(file, shown).ConfigureAwait(false);
-        var isThere = await file.ConfigureAwait(false) is not null;
-        return new ServiceBlockState(isThere, (await shown.ConfigureAwait(false))["NeedDaemonReload"] != "yes");
-    }
+    public static async Task<ServiceBlockState> LookAsync(INode node, string unit, CancellationToken cancellation) =>
+        (await ReadWithUnitAsync(node, unit, cancellation).ConfigureAwait(false)).Fence;
 
     /// <summary>Reads which run has set the fence; null if there is no fence.</summary>
     public static async Task<UnitBlock?> ReadBlockAsync(
@@ -110,13 +103,16 @@ internal static class ServiceBlock
             DrException.TryAsync(() => NodeFiles.ReadTextAsync(node, path, cancellation, user));
     }
 
-    /// <summary>Reads the fence and its service at the same time.</summary>
+    /// <summary>Reads the fence and its service at the same time. It does not notice a frozen service.</summary>
     public static async Task<(ServiceBlockState Fence, UnitReport Report)> ReadWithUnitAsync(
         INode node, string unit, CancellationToken cancellation)
     {
-        var (fence, report) = (LookAsync(node, unit, cancellation), UnitReport.ReadAsync(node, unit, cancellation));
-        await Task.WhenAll(fence, report).ConfigureAwait(false);
-        return (await fence.ConfigureAwait(false), await report.ConfigureAwait(false));
+        // Every user can read the directories of systemd's units.
+        var file = NodeFiles.StatAsync(node, PathFor(unit), cancellation, user: null);
+        var showing = UnitProperties.ReadAsync(node, unit, "NeedDaemonReload,ActiveState,MainPID", cancellation);
+        await Task.WhenAll(file, showing).ConfigureAwait(false);
+        var (isThere, shown) = (await file.ConfigureAwait(false) is not null, await showing.ConfigureAwait(false));
+        return (new(isThere, shown["NeedDaemonReload"] != "yes"), new(shown["ActiveState"], shown.MainPid, false));
     }
 
     /// <summary>Sets the fence, and makes systemd load it.</summary>

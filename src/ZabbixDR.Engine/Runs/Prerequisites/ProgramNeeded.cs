@@ -11,6 +11,7 @@ internal sealed record ProgramNeeded(string Node, string User, string Program) :
             User = User,
             Title = $"a script that looks for {Program}",
             IsSteady = true,
+            IsQuick = true,
         };
         if ((await deployment.Nodes.Get(Node!).RunAsync(find, cancellation).ConfigureAwait(false)).Lines.Count == 0)
         {

@@ -50,8 +50,9 @@ internal static class SimulatedLooks
                     + $"  {path}\0"),
             ("systemctl", ["show", "--property=ActiveState,MainPID", "--", var unit])
                 when node.Units.TryGetValue(unit, out var service) => Show(service),
-            ("systemctl", ["show", "--property=NeedDaemonReload", "--", var unit]) =>
-                Ok($"NeedDaemonReload={NeedsReload(node, node.Units[unit])}\n"),
+            ("systemctl", ["show", "--property=NeedDaemonReload,ActiveState,MainPID", "--", var unit]) => Ok(
+                $"NeedDaemonReload={NeedsReload(node, node.Units[unit])}\n"
+                    + Show(node.Units[unit]).Output),
             ("systemctl", ["show", "--property=NeedDaemonReload,DropInPaths", "--", var unit]) => Ok(
                 $"NeedDaemonReload={NeedsReload(node, node.Units[unit])}\n"
                     + $"DropInPaths={string.Join(' ', node.Units[unit].Loaded)}\n"),
