@@ -131,7 +131,9 @@ public static class RunControl
             .ConfigureAwait(false);
         history.RequireKnownTo(left.Select(step => step.Node!).Where(nodes.IsReached));
         using var journal = new JournalCopies(nodes, deployment.Journals, history.Lines, messages);
-        var executor = new RunExecutor(WorkOf, history, journal, nodes, onStep)
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var facts = new Lazy<Task<Dictionary<string, string>>>(() => ReadFactsAsync(deployment, history, ended.Token));
+        var executor = new RunExecutor(WorkOf, history, journal, nodes, Report)
         {
             Services = step => ServiceWatch.Of(deployment, nodes, history.Plan.Id, (RunStep)step).ReadAsync,
             DeadServices = new(deployment, nodes, history, messages),
@@ -140,7 +142,7 @@ public static class RunControl
             Explain = history.Plan.Request is RecoveryRequest request
                 ? (failure, stop) => request.ExplainAsync(deployment, history.Plan, failure, stop)
                 : null,
-            Measure = stop => MeasureAsync(deployment, nodes, history, stop),
+            Measure = stop => MeasureAsync(deployment, nodes, history, facts, stop),
         };
         try
         {
@@ -152,6 +154,17 @@ public static class RunControl
             {
                 permit.NoteChange();
             }
+
+            await ended.CancelAsync().ConfigureAwait(false);
+            await (facts.IsValueCreated ? facts.Value : Task.CompletedTask)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        // By the final backup, the facts are settled. They are read while it runs.
+        void Report(DrStepResult step)
+        {
+            _ = step.Step == history.FinalBackup?.Id ? facts.Value : null;
+            onStep(step);
         }
 
         async Task<RunLeftovers> ObserveAsync(CancellationToken stop)
@@ -172,9 +185,13 @@ public static class RunControl
     }
 
     private static async Task<IReadOnlyDictionary<string, string>> MeasureAsync(
-        DeploymentSession deployment, RunNodes nodes, RunHistory history, CancellationToken cancellation)
+        DeploymentSession deployment,
+        RunNodes nodes,
+        RunHistory history,
+        Lazy<Task<Dictionary<string, string>>> facts,
+        CancellationToken cancellation)
     {
-        if (deployment.Topology.Postgres is not { } postgres || history.Plan.Request is not RecoveryRequest request)
+        if (deployment.Topology.Postgres is not { } postgres || history.Plan.Request is not RecoveryRequest)
         {
             return new Dictionary<string, string>();
         }
@@ -182,8 +199,21 @@ public static class RunControl
         using var limit = Clock.Limit(s_measurement, cancellation);
         var servers = deployment.Nodes.With(NodeRole.Postgres).Where(server => nodes.IsReached(server.Name));
         var times = PrimaryTimes.ReadAsync(servers, postgres, limit.Token);
-        var own = DrException.TryAsync(() => request.ReadFactsAsync(deployment, history, limit.Token));
-        await Task.WhenAll(times, own).ConfigureAwait(false);
-        return (await times.ConfigureAwait(false)).Concat((await own.ConfigureAwait(false)).Value ?? []).ToDictionary();
+        await Task.WhenAll(times, facts.Value).ConfigureAwait(false);
+        return (await times.ConfigureAwait(false)).Concat(await facts.Value.ConfigureAwait(false)).ToDictionary();
+    }
+
+    private static async Task<Dictionary<string, string>> ReadFactsAsync(
+        DeploymentSession deployment, RunHistory history, CancellationToken cancellation)
+    {
+        if (history.Plan.Request is not RecoveryRequest request)
+        {
+            return [];
+        }
+
+        using var limit = Clock.Limit(s_measurement, cancellation);
+        var (facts, _) = await DrException.TryAsync(() => request.ReadFactsAsync(deployment, history, limit.Token))
+            .ConfigureAwait(false);
+        return facts ?? [];
     }
 }
