@@ -9,17 +9,20 @@ namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
 /// <summary>Waits until a server is the primary. If Patroni does not promote it, requests a failover to it.</summary>
 internal sealed record WaitForPrimary : WaitForWrites
 {
-    // Patroni decides in its first loop after the server answers, which takes a second. If it has not promoted the
-    // server by then, it takes it for too far behind the last position that the old leader wrote
-    // (maximum_lag_on_failover, 1 MiB by default). A server that went back in time is. The same happens with
-    // synchronous mode, once no standby is named any more. Nobody can write meanwhile, so it is not waited for long.
+    // Patroni decides in its first loop after the server answers, which takes a second. It does not promote a server
+    // that is too far behind the old leader (maximum_lag_on_failover), or that the key sync does not name. Recovered
+    // data is behind, so its failover is requested before that loop. Old data gets this long.
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1.5);
 
     // Patroni itself waits twice loop_wait, which is 20 s by default.
     private static readonly TimeSpan s_failoverLimit = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
+
+    private bool _hasRequested;
 
     public required string Timeline { get; init; }
+
+    private bool IsRecovered => Timeline != "0";
 
     /// <param name="node">The server's node.</param>
     /// <param name="on">The timeline that it will write, in words.</param>
@@ -53,35 +56,53 @@ internal sealed record WaitForPrimary : WaitForWrites
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         await using var bypass = Begin(new([Node!]) { Patience = ArchiveBypass.LongPatience }, messages);
-        var runsWithoutLead = new ElapsedTimer();
-        await Poll.UpTo(s_pause).UntilAsync(IsPromotedAsync, cancellation).ConfigureAwait(false);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var (runsWithoutLead, request) = (new ElapsedTimer(), Task.CompletedTask);
+        try
+        {
+            await Poll.UpTo(s_pause).UntilAsync(IsPromotedAsync, cancellation).ConfigureAwait(false);
+        }
+        finally
+        {
+            // Patroni answers the request up to a second after the promotion.
+            await end.CancelAsync().ConfigureAwait(false);
+            await request.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
 
         async Task<bool> IsPromotedAsync()
         {
-            var (state, status) = await ReadAsync(cancellation).ConfigureAwait(false);
+            var hasEnded = request.IsCompleted;
+            var (state, status, answers) = await ReadAsync(cancellation).ConfigureAwait(false);
+            if (state.IsDone || !hasEnded)
+            {
+                return state.IsDone;
+            }
+
+            await request.ConfigureAwait(false);
 
             // PatroniState.Streaming cannot occur: there is no primary. Patroni may report archive recovery instead.
-            if (status is { IsPrimary: false, State: PatroniState.Running })
+            if (status is { IsPrimary: false, State: PatroniState.Running or PatroniState.Starting }
+                && (status.State == PatroniState.Running || (answers && IsRecovered)))
             {
                 runsWithoutLead.Start();
-                if (runsWithoutLead.Elapsed > s_patience)
+                if (runsWithoutLead.Elapsed > s_patience || (IsRecovered && !_hasRequested))
                 {
-                    await FailoverAsync(status.Name ?? Node!, messages, cancellation).ConfigureAwait(false);
+                    request = FailoverAsync(status.Name ?? Node!, messages, end.Token);
                     runsWithoutLead.Reset();
                 }
             }
 
-            return state.IsDone;
+            return false;
         }
     }
 
-    private async Task<(StepState State, PatroniStatus? Status)> ReadAsync(CancellationToken cancellation)
+    private async Task<(StepState State, PatroniStatus? Status, bool Answers)> ReadAsync(CancellationToken cancellation)
     {
         var (status, failure) = await DrException.TryAsync(() => Deployment.Patroni.GetStatusAsync(Seen, cancellation))
             .ConfigureAwait(false);
         if (status is null)
         {
-            return (StepState.NotDone(failure!.Message), null);
+            return (StepState.NotDone(failure!.Message), null, false);
         }
 
         var pause = status.Paused ? ", and is paused: run patronictl resume" : "";
@@ -89,7 +110,7 @@ internal sealed record WaitForPrimary : WaitForWrites
         var server = await ServerState.ReadAsync(Deployment.Postgres, Seen, cancellation).ConfigureAwait(false);
         if (server.Status is not { } postgres)
         {
-            return (StepState.NotDone(seen), status);
+            return (StepState.NotDone(seen), status, false);
         }
 
         var timeline = postgres.Timeline.ToString(CultureInfo.InvariantCulture);
@@ -97,27 +118,24 @@ internal sealed record WaitForPrimary : WaitForWrites
         var isNew = postgres.Timeline > int.Parse(Timeline, CultureInfo.InvariantCulture);
         var facts = new Dictionary<string, string> { [PointInTimeFacts.Timeline] = timeline };
         return status.IsRunningPrimary && !postgres.IsInRecovery && isNew
-            ? (StepState.Done(seen) with { Facts = facts }, status)
-            : (StepState.NotDone(seen), status);
+            ? (StepState.Done(seen) with { Facts = facts }, status, true)
+            : (StepState.NotDone(seen), status, true);
     }
 
     private async Task FailoverAsync(
         string member, IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        var text = $"Patroni does not promote {member} by itself. Requesting a failover to it.";
-        messages?.Report(new OperationMessage(IsWarning: false, text));
+        var isEarly = IsRecovered && !_hasRequested;
+        _hasRequested = true;
+        messages?.Report(new OperationMessage(IsWarning: false, $"Requesting a failover to {member}."));
         var patroni = await RunNodes.ChangePatroniAsync(Node!, cancellation).ConfigureAwait(false);
         try
         {
             await patroni.FailoverAsync(member, s_failoverLimit, cancellation).ConfigureAwait(false);
         }
-        catch (DrException)
+        catch (DrException) when (isEarly)
         {
-            // Patroni refuses if it has promoted the server in this moment.
-            if (!(await LookAsync(cancellation).ConfigureAwait(false)).IsDone)
-            {
-                throw;
-            }
+            // Patroni may not have been ready. The next request has the error, if it lasts.
         }
     }
 }
