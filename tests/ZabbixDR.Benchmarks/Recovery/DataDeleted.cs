@@ -10,9 +10,17 @@ internal sealed class DataDeleted(TwoSiteLab lab, int gibibytes, bool onXfs) : D
 {
     public override string Name => "point-in-time recovery";
 
-    public override string Command => $"Restore-PgPointInTime '{Target:O}' -SkipHistory";
+    public override string Command => $"Restore-PgPointInTime '{Target:O}' {(KeepsHistory ? "" : "-SkipHistory")}";
+
+    public override bool StopsZabbix => true;
+
+    public override double Goal => onXfs ? 0.5 : 0.9;
+
+    public override Disaster WithDefaults => new DataDeleted(Lab, gibibytes, onXfs) { KeepsHistory = true };
 
     public override string Section => "data-deleted";
+
+    private bool KeepsHistory { get; init; }
 
     public override async Task SetUpAsync()
     {

@@ -29,6 +29,15 @@ internal abstract class Disaster(TwoSiteLab lab)
     /// <summary>Whether nothing can be written when the recovery begins.</summary>
     public virtual bool StopsWrites => false;
 
+    /// <summary>Whether the recovery stops the Zabbix servers that ran when it began.</summary>
+    public virtual bool StopsZabbix => false;
+
+    /// <summary>The highest ratio to the time by hand, until Zabbix writes.</summary>
+    public virtual double Goal => 0.9;
+
+    /// <summary>The same disaster with the module's defaults, if those do more than the procedure by hand.</summary>
+    public virtual Disaster? WithDefaults => null;
+
     /// <summary>The last moment that a point-in-time recovery keeps.</summary>
     public DateTimeOffset Target { get; protected set; }
 

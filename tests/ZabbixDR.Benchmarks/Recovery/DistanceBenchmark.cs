@@ -5,7 +5,7 @@ namespace ZabbixDR.Benchmarks;
 /// <summary>A point-in-time recovery from a management host 80 ms away against the same from a near one.</summary>
 internal static class DistanceBenchmark
 {
-    private const double Goal = 1.3;
+    private const double Goal = 1.2;
     private static readonly TimeSpan s_far = TimeSpan.FromMilliseconds(80);
 
     public static async Task<bool> RunAsync(int rounds)

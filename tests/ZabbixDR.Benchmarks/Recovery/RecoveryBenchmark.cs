@@ -26,11 +26,25 @@ internal static class RecoveryBenchmark
 
         Console.WriteLine($"{"",-28} {"min",9} {"median",9} {"max",9}");
         Duel.Row("Get-DrScenario before, s", pairs.Select(pair => pair.Ours.Scenario));
-        Compare("the whole recovery", times => times.Whole);
+        var whole = Compare("the whole recovery", times => times.Whole);
         var outage = Compare("without writes", times => times.Outage);
         var served = Compare("until Zabbix writes", times => times.Served);
-        return Duel.Judge("at most the manual's time", served.Ratio <= 1)
+        var isMet = Duel.Judge($"at most {disaster.Goal:0.0} until Zabbix writes", served.Ratio <= disaster.Goal)
+            & Duel.Judge("at most the manual's time to the end", whole.Ratio <= 1)
             & disaster.MeetsOutageGoal(outage.Ours, outage.Ratio);
+        if (disaster.StopsZabbix)
+        {
+            var down = Compare("Zabbix is down", times => times.ZabbixDown);
+            isMet &= Duel.Judge("at most 5 s, and 0.4 of the manual's", down is { Ours: <= 5, Ratio: <= 0.4 });
+        }
+
+        if (disaster.WithDefaults is { } usual)
+        {
+            Console.WriteLine("one run with the defaults");
+            await RecoveryRun.MeasureAsync(usual, byHand: false);
+        }
+
+        return isMet;
 
         (double Ours, double Ratio) Compare(string what, Func<RecoveryTimes, double> seconds)
         {

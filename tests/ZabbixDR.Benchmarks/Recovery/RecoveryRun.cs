@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using ZabbixDR.Lab;
 using ZabbixDR.Lab.Tests;
 
@@ -34,7 +35,8 @@ internal sealed class RecoveryRun(Disaster disaster, ConfirmedRows rows)
 
         Console.WriteLine(
             $"  {(byHand ? "by hand" : "ZabbixDR")}: Zabbix writes after {times.Served:0.0} s, "
-            + $"{times.Outage:0.0} s without writes, {times.Whole:0.0} s in all");
+            + $"{times.Outage:0.0} s without writes, {times.Whole:0.0} s in all"
+            + (times.ZabbixDown > 0 ? $", Zabbix down for {times.ZabbixDown:0.0} s" : ""));
         await disaster.CleanUpAsync();
         return times;
     }
@@ -92,6 +94,7 @@ internal sealed class RecoveryRun(Disaster disaster, ConfirmedRows rows)
     {
         using var stop = new CancellationTokenSource();
         var (clock, outageBefore) = (Stopwatch.StartNew(), rows.Outage);
+        var began = Stopwatch.GetElapsedTime(0);
         rows.LongestGap = TimeSpan.Zero;
         var (condition, rowsBefore) = (disaster.IsRecovered(DateTimeOffset.UtcNow), rows.Count);
         var served = WhenAsync(() => HoldsAsync(condition));
@@ -108,7 +111,8 @@ internal sealed class RecoveryRun(Disaster disaster, ConfirmedRows rows)
             // An outage that is too short to be counted must not be reported as none.
             var gaps = rows.Outage > outageBefore ? rows.Outage - outageBefore : rows.LongestGap;
             var outage = disaster.StopsWrites ? await firstRow : gaps.TotalSeconds;
-            return new(await served, outage, whole);
+            var stopped = disaster.StopsZabbix ? (await ReadZabbixStopAsync() - began).TotalSeconds : await served;
+            return new(await served, outage, whole) { ZabbixDown = await served - stopped };
         }
         finally
         {
@@ -124,6 +128,15 @@ internal sealed class RecoveryRun(Disaster disaster, ConfirmedRows rows)
 
             return clock.Elapsed.TotalSeconds;
         }
+    }
+
+    // The hosts share the monotonic clock with this process.
+    private async Task<TimeSpan> ReadZabbixStopAsync()
+    {
+        string[] show = ["systemctl", "show", "--value", "--property=ActiveExitTimestampMonotonic", "zabbix-server"];
+        var answers = await Task.WhenAll(
+            Lab.Plan.WithRole(LabPlan.ZabbixRole).Select(host => Lab.ExecCheckedAsync(host.Name, show)));
+        return TimeSpan.FromMicroseconds(answers.Min(one => long.Parse(one.Output, CultureInfo.InvariantCulture)));
     }
 
     private async Task<bool> HoldsAsync(string condition)

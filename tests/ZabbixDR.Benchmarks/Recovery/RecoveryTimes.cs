@@ -8,4 +8,7 @@ internal sealed record RecoveryTimes(double Served, double Outage, double Whole)
 {
     /// <summary>Get-DrScenario before the module's recovery. It is no part of the other times.</summary>
     public double Scenario { get; init; }
+
+    /// <summary>From the stop of the first Zabbix server until Zabbix writes; 0 if the recovery stopped none.</summary>
+    public double ZabbixDown { get; init; }
 }

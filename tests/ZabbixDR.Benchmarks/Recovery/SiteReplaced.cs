@@ -9,6 +9,8 @@ internal sealed class SiteReplaced(TwoSiteLab lab) : Disaster(lab)
 
     public override string Command => "Restore-DrSite A";
 
+    public override double Goal => 0.5;
+
     public override string Section => "host-lost";
 
     public override IReadOnlyList<string> NewHosts => [.. Lab.Plan.HostOrSite("A").Select(host => host.Name)];
