@@ -80,7 +80,10 @@ control() {
     done
 }
 controls=$(control)
-largest() { printf '%s\n' "$controls" | awk -F: -v name="$1 setting" '$1 == name && $2 + 0 > most { most = $2 + 0 } END { print most + 0 }'; }
+largest() {
+    printf '%s\n' "$controls" |
+        awk -F: -v name="$1 setting" '$1 == name && $2 + 0 > most { most = $2 + 0 } END { print most + 0 }'
+}
 # These shape the WAL that it writes. With track_commit_timestamp off, it would delete the commit times.
 for name in wal_level wal_log_hints track_commit_timestamp; do
     value=$(printf '%s\n' "$controls" | sed -n "s/^$name setting: *//p" | grep -vx minimal | tail -n 1)
