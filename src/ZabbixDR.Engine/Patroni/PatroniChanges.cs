@@ -38,6 +38,10 @@ public sealed class PatroniChanges
         return PatroniJson.Object(answer.Text) ?? throw PatroniRefusals.From(Node, call, answer);
     }
 
+    /// <summary>Has the member run its next loop now. Each PATCH does that, even if it changes nothing.</summary>
+    internal Task<JsonObject> WakeAsync(CancellationToken cancellation) =>
+        PatchConfigurationAsync(new JsonObject { ["zabbixdr_no_such_key"] = null }, cancellation);
+
     /// <summary>Has the member reload its patroni.yml, which it does within its next loop.</summary>
     public Task ReloadAsync(CancellationToken cancellation) =>
         RequireAsync(new PatroniCall(HttpMethod.Post, "reload", "Reloading Patroni", null, WriteLimit), cancellation);

@@ -38,46 +38,34 @@ internal sealed class ClusterPhases(DeploymentSession deployment, PointInTimeRec
 
     private bool IsConfigurationLost => Recovery.Configuration == LastConfiguration.OfBackup;
 
-    /// <summary>Whether Patroni lets the primary commit alone before it stops a synchronous standby.</summary>
-    private bool ReleasesStandbys => !CommitsNeedStandby
-        && JsonNode.Parse(Recovery.Configuration.Json)?["synchronous_mode"]?.ToString() is { } mode
+    private bool IsSynchronous =>
+        JsonNode.Parse(Recovery.Configuration.Json)?["synchronous_mode"]?.ToString() is { } mode
         && (PatroniWords.IsTrue(mode) || mode == "quorum");
 
-    private IEnumerable<ServerToRecover> Standbys => Recovery.Servers.Where(server => server != Recovery.Primary);
-
-    // A synchronous standby stops only after the leader's next loop, which Zabbix would have to wait for. So it stops
-    // together with Zabbix, unless Zabbix may connect through its host, or an undo may need its data.
-    private List<ServerToRecover> EarlyStandbys => !Recovery.StopsFirst && ReleasesStandbys
-        ? [.. Standbys.Where(server => !server.Node.Definition.Roles.Contains(NodeRole.ZabbixServer))]
-        : [];
-
-    public override IEnumerable<DrPlanStep?> Prepare() => [.. base.Prepare(), SaveConfiguration()];
+    public override IEnumerable<DrPlanStep?> Prepare() => PlanSteps.SideBySide(base.Prepare(), [SaveConfiguration()]);
 
     /// <summary>Also verifies that no failover has happened during the question.</summary>
     public override IEnumerable<DrPlanStep?> ConfirmCutover() =>
         [.. base.ConfirmCutover(), VerifyPrimary("verify-primary", SwitchBack(Primary!.Name))];
 
-    // Zabbix stops before its database, and its last ids are read in between. Patroni's primary stops last, or a
-    // standby would promote itself.
+    // Zabbix stops first, so that each of its commits reaches the synchronous standby. Its last ids are read before its
+    // database stops. Patroni's primary stops last, or a standby would promote itself.
     protected override IEnumerable<DrPlanStep?> Stop(IEnumerable<DrPlanStep?> readLast) =>
     [
-        NoOtherLeader with { Id = "verify-members" },
-        EarlyStandbys is [] ? null : VerifyPrimary("verify-primary-again", advice: null),
-        .. PlanSteps.InParallel([.. FenceZabbix(), .. EarlyStandbys.Select(FencePatroni)]),
-        .. readLast,
+        .. PlanSteps.SideBySide(
+            [NoOtherLeader with { Id = "verify-members" }],
+            [Recovery.StopsFirst ? null : VerifyPrimary("verify-primary-again", advice: null)]),
+        .. PlanSteps.InParallel(FenceZabbix()),
+        .. PlanSteps.SideBySide(readLast, StopStandbys()),
         VerifyPrimary("verify-primary-last", advice: null),
-        .. PlanSteps.InParallel(Standbys.Except(EarlyStandbys).Select(FencePatroni)),
         Recovery.Primary is { } primary ? FencePatroni(primary) : null,
         .. PlanSteps.InParallel(Recovery.Servers.Select(server => StopLeftover(server, PatroniMayLeaveIt))),
     ];
 
-    protected override IEnumerable<DrPlanStep?> BeforeStart() =>
-    [
-        SaveConfiguration() is { } saved ? PutConfigurationBack.Plan(saved, NoOtherLeader.Voters) : null,
-        Replicas.Count == 0 ? null : VerifyServersStopped.Plan(Target, Replicas),
-        Recovery.Off.Count == 0 ? null : VerifyFenced(Deployment, Recovery.Off),
-        NoOtherLeader,
-    ];
+    protected override IEnumerable<DrPlanStep?> BeforeStart() => PlanSteps.SideBySide(
+        [SaveConfiguration() is { } saved ? PutConfigurationBack.Plan(saved, NoOtherLeader.Voters) : null],
+        [Replicas.Count == 0 ? null : VerifyServersStopped.Plan(Target, Replicas)],
+        [Recovery.Off.Count == 0 ? null : VerifyFenced(Deployment, Recovery.Off), NoOtherLeader]);
 
     protected override DrPlanStep? AfterStart() => IsConfigurationLost
         ? null
@@ -91,6 +79,14 @@ internal sealed class ClusterPhases(DeploymentSession deployment, PointInTimeRec
     }
 
     private FenceUnit FencePatroni(ServerToRecover server) => Fence(server.Node, server.Unit, PatroniWouldStart);
+
+    private IEnumerable<DrPlanStep?> StopStandbys() =>
+        Recovery.Servers.Where(server => server != Recovery.Primary).ToList() is [_, ..] standbys
+            ? [VerifyPrimary("verify-standbys", advice: null), .. PlanSteps.InParallel(standbys.Select(FenceStandby))]
+            : [];
+
+    private FenceUnit FenceStandby(ServerToRecover server) =>
+        IsSynchronous && Primary is not null ? FencePatroni(server).ReleasedBy(Primary) : FencePatroni(server);
 
     // The copy gets its new timeline at the end of its Recovery. After a later failover, the cluster has the same one.
     private VerifyPrimaryUnchanged? VerifyPrimary(string id, string? advice) =>

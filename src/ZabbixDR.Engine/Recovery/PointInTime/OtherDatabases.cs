@@ -48,16 +48,12 @@ internal sealed record OtherDatabases(IReadOnlyList<string>? Names) : ErrorCause
     {
         // The damage that is to be undone may be in the catalog, so no failure here prevents the recovery.
         var postgres = deployment.Topology.Postgres!;
-        string[]? names = null;
-        foreach (var server in facts.Servers.Where(server => server.Status is not null))
-        {
-            var (answer, _) = await DrException
-                .TryAsync(() => Psql.OnCluster(postgres, Query).ReadAsync(server.Node, cancellation))
-                .ConfigureAwait(false);
-            names = answer is null ? names : [.. names ?? [], .. JsonSerializer.Deserialize<string[]>(answer)!];
-        }
-
-        names ??= await ReadFilesAsync(deployment, facts, cancellation).ConfigureAwait(false);
+        var answers = await Task.WhenAll(facts.Servers.Where(server => server.Status is not null).Select(
+            server => DrException.TryAsync(() => Psql.OnCluster(postgres, Query).ReadAsync(server.Node, cancellation))))
+            .ConfigureAwait(false);
+        var names = answers.Select(answer => answer.Value).OfType<string>().ToList() is [_, ..] lists
+            ? [.. lists.SelectMany(list => JsonSerializer.Deserialize<string[]>(list)!)]
+            : await ReadFilesAsync(deployment, facts, cancellation).ConfigureAwait(false);
         var others = names?.Except([postgres.Database]).Select(name => SafeText.Of(name));
         return new(others?.Order(StringComparer.Ordinal).ToList());
     }

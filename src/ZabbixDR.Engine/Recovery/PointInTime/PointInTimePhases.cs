@@ -114,8 +114,9 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
 
     /// <summary>Stops the service for the cutover. The copy learns what Zabbix has done meanwhile.</summary>
     public IEnumerable<DrPlanStep?> StopForCutover() =>
-        Stop([VerifyPreparation.Plan(Target, _copy, Primary!), AdvanceIds.Plan(Target, _copy, Serving).Again()])
-            .Prepend(WriteCheckpoint.Plan(Primary!));
+        Stop([VerifyPreparation.Plan(Target, _copy, Primary!), AdvanceIds.Plan(Target, _copy, Serving).Again()]);
+
+    public DrPlanStep Checkpoint() => WriteCheckpoint.Plan(Primary!);
 
     public DrPlanStep RestoreBeside() =>
         Restore(Options with { IsCopy = true }).SeededFrom(Target.DataDirectory) with
@@ -160,7 +161,7 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
         }),
     ];
 
-    /// <summary>Ends the recovery on a new timeline, makes the data fit for service, and shuts it down.</summary>
+    /// <summary>Ends the recovery on a new timeline, and makes the data fit for service.</summary>
     public virtual IEnumerable<DrPlanStep?> FinishRecovery() =>
     [
         EndRecovery.Plan(Target, _copy),
@@ -168,8 +169,9 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
         Primary is null ? SetPasswordsOfFiles() : CarryPasswordsOver.Plan(Target, _copy),
         AdvanceIds.Plan(Target, _copy, Serving),
         PrepareRecoveredData.Plan(Target, _copy, Request, stopsZabbix: recovery.Zabbix.Count > 0, primary: Serving),
-        StopStandaloneServer.Plan(Target, _copy),
     ];
+
+    public DrPlanStep StopCopy() => StopStandaloneServer.Plan(Target, _copy);
 
     public virtual IEnumerable<DrPlanStep?> SwapData() =>
     [
@@ -191,6 +193,7 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
         AfterStart(),
         Request.LeaveZabbixStopped ? null : CompareZabbixSchema.PlanForResume(Target.Node, recovery.Zabbix),
         .. PlanSteps.InParallel([
+            .. Request.LeaveZabbixStopped ? [] : WaitForDatabasePath.Plan(deployment, recovery.Zabbix),
             .. recovery.Zabbix.Select(DrPlanStep (zabbix) => Request.LeaveZabbixStopped
                 ? LiftFence.UntilStart(zabbix.Node, zabbix.Unit) with { UnlessFits = recovery.Target.Node.Name }
                 : UnfenceUnit.Plan(zabbix.Node, zabbix.Unit, PrimaryIsUp)),
@@ -212,8 +215,9 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
         .. PlanSteps.InParallel(Replicas.Select(WaitFor)),
         .. Replicas.SelectMany(LinkWalOfStandby),
         CommitsNeedStandby ? ZabbixIsUp : null,
-        VerifyRecoveredData.Plan(Target, Postgres),
-        CommitTestMessage.Plan([Target.Node, .. Replicas.Select(server => server.Node)], Postgres, Run),
+        .. PlanSteps.SideBySide(
+            [VerifyRecoveredData.Plan(Target, Postgres)],
+            [CommitTestMessage.Plan([Target.Node, .. Replicas.Select(server => server.Node)], Postgres, Run)]),
     ];
 
     /// <summary>Carries the history over while the service runs, and deletes the work files.</summary>

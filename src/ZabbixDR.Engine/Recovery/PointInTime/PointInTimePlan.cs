@@ -57,13 +57,17 @@ public static class PointInTimePlan
         var (off, state) = (await fencing.ConfigureAwait(false), await reading.ConfigureAwait(false));
         var hosts = state.Descriptions.Hosts.ExceptBy(off.Select(node => node.Name), host => host.Name);
         state = state.With(new() { Hosts = [.. hosts] });
-        var unknownSchema = await FindUnknownSchemaAsync(deployment, state, request, cancellation)
-            .ConfigureAwait(false);
-        var lacksTables = await LacksTablesAsync(deployment, state, cancellation).ConfigureAwait(false);
-        var facts = await RecoveryFacts.ReadAsync(deployment, state, off, request, run, cancellation)
-            .ConfigureAwait(false);
-        var others = await OtherDatabases.ReadAsync(deployment, facts, cancellation).ConfigureAwait(false);
-        facts = facts with { OtherDatabases = others, UnknownSchema = unknownSchema, LacksTables = lacksTables };
+        var schema = FindUnknownSchemaAsync(deployment, state, request, cancellation);
+        var lacksTables = LacksTablesAsync(deployment, state, cancellation);
+        var finding = RecoveryFacts.ReadAsync(deployment, state, off, request, run, cancellation);
+        await Task.WhenAll(schema, lacksTables, finding).ConfigureAwait(false);
+        var facts = await finding.ConfigureAwait(false);
+        facts = facts with
+        {
+            OtherDatabases = await OtherDatabases.ReadAsync(deployment, facts, cancellation).ConfigureAwait(false),
+            UnknownSchema = await schema.ConfigureAwait(false),
+            LacksTables = await lacksTables.ConfigureAwait(false),
+        };
         return Draft(deployment, state, facts, request).ToPlan(deployment, run, request);
     }
 
@@ -124,7 +128,7 @@ public static class PointInTimePlan
         .. phases.ConfirmCutover(),
         phases.SaveCurrentPasswords(),
         .. phases.FinishRecovery(),
-        phases.CopyWalEarly(),
+        .. PlanSteps.SideBySide([phases.StopCopy(), phases.CopyWalEarly()], [phases.Checkpoint()]),
         .. phases.StopForCutover(),
         .. phases.SwapData(),
         .. phases.StartService(),
@@ -142,6 +146,7 @@ public static class PointInTimePlan
         .. phases.Recover(),
         phases.Examine(),
         .. phases.FinishRecovery(),
+        phases.StopCopy(),
         .. phases.SwapData(),
         .. phases.StartService(),
         .. phases.BackUpAndVerify(),
@@ -159,6 +164,7 @@ public static class PointInTimePlan
         .. phases.Recover(),
         phases.Examine(),
         .. phases.FinishRecovery(),
+        phases.StopCopy(),
         .. phases.StartService(),
         .. phases.BackUpAndVerify(),
         .. phases.Complete(),

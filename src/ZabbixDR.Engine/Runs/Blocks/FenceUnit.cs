@@ -10,11 +10,15 @@ internal sealed record FenceUnit : NodeStep
     // systemd kills a service 90 s after the stop, by default.
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan s_wakePause = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
     /// Whether the service is killed if it does not stop within seconds. Only for a service whose data survives this.
     /// </summary>
     public bool IsKilled { get; init; }
+
+    /// <summary>The node of the leader, if the service is the Patroni of a synchronous standby.</summary>
+    public string? Leader { get; init; }
 
     public required string Unit { get; init; }
     public required string Run { get; init; }
@@ -83,8 +87,8 @@ internal sealed record FenceUnit : NodeStep
         var stop = Stop(Unit) with { Title = What, TimeLimit = TimeLimit > s_limit ? TimeLimit : s_limit };
         try
         {
-            var first = IsKilled ? stop with { TimeLimit = s_grace } : stop;
-            await Changed.RunAsync(first, cancellation).ConfigureAwait(false);
+            var stopping = Changed.RunAsync(IsKilled ? stop with { TimeLimit = s_grace } : stop, cancellation);
+            await Task.WhenAll(stopping, WakeLeaderAsync(stopping, cancellation)).ConfigureAwait(false);
         }
         catch (DrException slow) when (IsKilled && slow.Kind == DrErrorKind.Timeout)
         {
@@ -97,6 +101,37 @@ internal sealed record FenceUnit : NodeStep
 
     /// <summary>The step, for a service whose data survives a kill.</summary>
     public FenceUnit OrKill() => this with { IsKilled = true, Commands = [.. Commands, $"(if it hangs) {Kill(Unit)}"] };
+
+    /// <summary>The step, for the Patroni of a standby that may be synchronous.</summary>
+    public FenceUnit ReleasedBy(INode leader) => this with
+    {
+        Leader = leader.Name,
+        Commands = [.. Commands, $"(Patroni on {leader.Name}, meanwhile) PATCH /config, without a change"],
+    };
+
+    // Patroni stops a synchronous standby only after the leader's next loop has released it (while_not_sync_standby).
+    // If the leader cannot be woken, the stop only takes longer.
+    private async Task WakeLeaderAsync(Task stopping, CancellationToken cancellation)
+    {
+        if (Leader is null)
+        {
+            return;
+        }
+
+        using var stopped = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var waking = Poll.Every(s_wakePause).For(TimeSpan.FromSeconds(5)).UntilAsync(WakeAsync, stopped.Token);
+        await stopping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await stopped.CancelAsync().ConfigureAwait(false);
+        await ((Task)waking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        async Task<bool> WakeAsync()
+        {
+            var leader = await Deployment.Patroni
+                .ChangingAsync(RunNodes.Observe(Leader), RunNodes.Permit, stopped.Token).ConfigureAwait(false);
+            await leader.WakeAsync(stopped.Token).ConfigureAwait(false);
+            return false;
+        }
+    }
 
     private static ChangingCommand Kill(string unit) => AsRoot("systemctl", "kill", "--signal=KILL", unit);
 

@@ -24,13 +24,14 @@ public sealed class PointInTimePlanTests
     private const string Recover = "RestoreBackupSet RecoverToTarget CheckRecoveredData";
     private const string Finish =
         "EndRecovery CheckRecoveredData CarryPasswordsOver AdvanceIds PrepareRecoveredData StopStandaloneServer";
-    private const string StopServers = "VerifyPrimaryUnchanged FenceUnit StopLeftoverServer";
+    private const string StopServers =
+        "VerifyPrimaryUnchanged FenceUnit VerifyPrimaryUnchanged FenceUnit StopLeftoverServer";
     private const string StopFirst =
         $"{Prepare} SavePasswords VerifyNoOtherLeader FenceUnit SaveDataInUse {StopServers} {Recover} "
         + $"ExamineRecoveredData {Finish}";
     private const string Start =
         "PutConfigurationBack VerifyServersStopped VerifyNoOtherLeader UnfenceUnit WaitForPrimary "
-        + "VerifyPatroniConfiguration CompareZabbixSchema "
+        + "VerifyPatroniConfiguration CompareZabbixSchema WaitForDatabasePath "
         + "UnfenceUnit WaitForZabbix RecordHistory TakeFullBackup WaitForReplica VerifyRecoveredData "
         + "CommitTestMessage KeepHistory EndUnits";
 
@@ -40,8 +41,8 @@ public sealed class PointInTimePlanTests
     [Fact]
     public void Side_by_side_stops_nothing_before_the_copy_is_confirmed() => Assert.Equal(
         $"{Prepare} {Recover} ConfirmExchange VerifyPrimaryUnchanged SavePasswords {Finish} "
-            + $"WriteCheckpoint VerifyNoOtherLeader FenceUnit VerifyPreparation AdvanceIds {StopServers} "
-            + $"MoveDataAside PutCopyInPlace {Start}",
+            + "WriteCheckpoint VerifyNoOtherLeader VerifyPrimaryUnchanged FenceUnit VerifyPreparation AdvanceIds "
+            + $"{StopServers} MoveDataAside PutCopyInPlace {Start}",
         Draft(Healthy).Outline());
 
     [Fact]
@@ -65,19 +66,28 @@ public sealed class PointInTimePlanTests
         Assert.Equal(primary, Draft(Healthy with { Leader = primary }).Steps.OfType<FenceUnit>().Last().Node);
 
     [Theory]
-    [InlineData("""{"synchronous_mode":true}""", false, true)]
-    [InlineData("""{"synchronous_mode":true}""", true, false)]
-    [InlineData("""{"synchronous_mode":true,"synchronous_mode_strict":true}""", false, false)]
-    [InlineData("{}", false, false)]
-    public void The_standby_stops_together_with_Zabbix_only_if_nothing_needs_it(string json, bool inPlace, bool isEarly)
+    [InlineData("""{"synchronous_mode":true}""", false, A)]
+    [InlineData("""{"synchronous_mode":"quorum"}""", true, A)]
+    [InlineData("{}", false, null)]
+    public void The_standby_stops_only_after_Zabbix_and_has_the_leader_release_it(
+        string json, bool inPlace, string? leader)
     {
         var request = s_request with { InPlace = inPlace };
         var steps = Draft(Healthy, request, all => all with { Configuration = new("etcd", json) }).Steps;
-
         var standby = steps.OfType<FenceUnit>().Single(step => step.Node == B);
-        Assert.Equal(isEarly, standby.Parallel);
-        var before = steps.TakeWhile(step => step.Id != standby.Id).Last(step => step is not FenceUnit);
-        Assert.StartsWith("verify-primary", before.Id, StringComparison.Ordinal);
+        List<string> earlier = [];
+
+        StepOrder.Follow<string[]>(steps, (step, before) =>
+        {
+            earlier.AddRange(step.Id == standby.Id ? before.SelectMany(ids => ids) : []);
+            return [.. before.SelectMany(ids => ids).Distinct(), step.Id];
+        });
+
+        Assert.Equal(leader, standby.Leader);
+        Assert.Contains("verify-standbys", earlier);
+        Assert.Equal(
+            steps.OfType<FenceUnit>().Where(step => step.Node is not (A or B)).Select(step => step.Id).Order(),
+            earlier.Where(id => id.StartsWith("fence-", StringComparison.Ordinal)).Order());
     }
 
     [Fact]

@@ -86,8 +86,11 @@ internal sealed class SimulatedNode(DrTopologyNode definition, SimulatedDeployme
         }
     }
 
+    // There is no load balancer. A step that probes Zabbix's DBHost must go on without an answer.
     public Task<Stream> ConverseAsync(ObservingCommand command, CancellationToken cancellation) =>
-        throw new UnknownToSimulationException($"a conversation with {command}");
+        throw (Definition.Roles.Contains(NodeRole.ZabbixServer) && command.Program == "python3"
+            ? DrException.Of(DrErrorKind.Remote, Name, "Starting a relay", "it has failed", "Do without it.")
+            : new UnknownToSimulationException($"a conversation with {command}"));
 
     public Task WriteFileAsync(
         string path,
