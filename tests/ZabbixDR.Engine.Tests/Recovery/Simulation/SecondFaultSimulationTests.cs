@@ -126,7 +126,7 @@ public sealed class SecondFaultSimulationTests
         Assert.False(user.NeededLostHost && (recovery, at.Node) != ("cluster", "pg-a"), "no service without the host");
     }
 
-    private static async Task<DrPlan> PrepareAsync(SimulatedDeployment world, string recovery)
+    internal static async Task<DrPlan> PrepareAsync(SimulatedDeployment world, string recovery)
     {
         var request = SimulatedPlans.PointInTime with { StopFirst = recovery == "stop-first" };
         string[] site = ["etcd-2", "pg-b", "zbx-2"];
