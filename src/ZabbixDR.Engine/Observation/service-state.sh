@@ -25,7 +25,8 @@ for unit; do
         esac
     done
     for file in $files; do
-        [ ! -r "$file" ] || while read -r line || [ -n "$line" ]; do
+        # After an error, bash's read leaves the variable as it was.
+        [ ! -r "$file" ] || while line=''; read -r line || [ -n "$line" ]; do
             case $line in *PGOPTIONS=*) variables=$variables$IFS$line ;; esac
         done <"$file"
     done

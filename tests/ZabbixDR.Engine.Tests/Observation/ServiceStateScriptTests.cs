@@ -26,6 +26,7 @@ public sealed class ServiceStateScriptTests : IDisposable
         var files = file is null
             ? ""
             : $"EnvironmentFiles={_folder}/missing (ignore_errors=yes)\n"
+                + $"EnvironmentFiles={_folder} (ignore_errors=yes)\n"
                 + $"EnvironmentFiles={Write("our * settings", file)} (ignore_errors=no)\n";
         Write("a", $"NRestarts=2\nEnvironment={variables}\n{files}ActiveState=active\nActiveEnterTimestampMonotonic=0");
         Write("b", "Environment=\nActiveState=inactive\nActiveEnterTimestampMonotonic=5000000\n"
