@@ -270,6 +270,24 @@ public sealed class SharedShellTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Large_requests_behind_a_quick_command_that_hangs_do_not_block_the_shell()
+    {
+        var file = Path.Combine(_folder.FullName, "begun");
+        using var stop = new CancellationTokenSource();
+        var hanging = _node.RunAsync(Script($"echo >{file}; exec sleep 600") with { IsQuick = true }, stop.Token);
+        await RunAsync(Script($"until [ -s {file} ]; do sleep 0.01; done"));
+        var word = new string('a', 20_000);
+
+        var answers = await Task.WhenAll(
+            Enumerable.Range(0, 8).Select(_ => RunAsync(new("echo", word) { IsQuick = true })));
+        await stop.CancelAsync();
+
+        Assert.All(answers, answer => Assert.Equal($"{word}\n", answer.Output));
+        Assert.Equal(1, _transport.Started);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => hanging);
+    }
+
+    [Fact]
     public async Task A_quick_command_runs_again_if_its_answer_is_cut_short()
     {
         var file = Path.Combine(_folder.FullName, "once");

@@ -6,6 +6,9 @@ namespace ZabbixDR.Engine.Nodes.Shells;
 /// <summary>One shell on a node that runs many commands at once. Its end ends those that still run.</summary>
 internal sealed class RemoteShell : IAsyncDisposable
 {
+    // Half of a pipe. If the queue's pipe were full, the first shell would wait for a command that hangs.
+    private const int QueueSize = 32 * 1024;
+
     // It outlasts most steps on other nodes, so that an outage does not begin with new shells. But a question may wait
     // for the user for hours, and no shell of root's stays open for that.
     private static readonly TimeSpan s_idleLimit = TimeSpan.FromMinutes(2);
@@ -15,6 +18,7 @@ internal sealed class RemoteShell : IAsyncDisposable
         new("sh", "-c", NodeScript.Read("start-shell.sh")) { Title = "a shell" };
 
     private readonly Dictionary<int, ShellJob> _jobs = [];
+    private readonly Queue<int> _queuedSizes = [];
     private readonly TaskCompletionSource<bool> _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _end = new();
     private readonly ShellOutput _output;
@@ -62,9 +66,8 @@ internal sealed class RemoteShell : IAsyncDisposable
 
         try
         {
-            var isQueued = command is ObservingCommand { IsQuick: true } && !_isStalled;
             return await _ready.Task.WaitAsync(cancellation).ConfigureAwait(false)
-                ? await RunAsync(command, id, job, isQueued, cancellation).ConfigureAwait(false)
+                ? await RunAsync(command, id, job, cancellation).ConfigureAwait(false)
                 : null;
         }
         finally
@@ -109,10 +112,15 @@ internal sealed class RemoteShell : IAsyncDisposable
     }
 
     private async Task<INodeProcess?> RunAsync(
-        NodeCommand command, int id, ShellJob job, bool isQueued, CancellationToken cancellation)
+        NodeCommand command, int id, ShellJob job, CancellationToken cancellation)
     {
+        var isQueued = command is ObservingCommand { IsQuick: true } && TryQueue(ShellJob.Request(id, command, true));
+        if (!isQueued)
+        {
+            Send(ShellJob.Request(id, command, false));
+        }
+
         // A host that has lost its power closes nothing. Without the receipt, that would look like a slow command.
-        Send(ShellJob.Request(id, command, isQueued));
         await job.Received.WaitAsync(SilentHost.Limit, Clock.Provider, cancellation).ConfigureAwait(false);
 
         // Even a quick command hangs on dead storage. Then it and those behind it start again, each at once.
@@ -170,6 +178,22 @@ internal sealed class RemoteShell : IAsyncDisposable
         await _conversation.CopyToAsync(_output, _end.Token).ConfigureAwait(false);
     }
 
+    private bool TryQueue(string request)
+    {
+        var size = Encoding.UTF8.GetByteCount(request);
+        lock (_jobs)
+        {
+            if (_isStalled || _queuedSizes.Sum() + size > QueueSize)
+            {
+                return false;
+            }
+
+            _queuedSizes.Enqueue(size);
+            Send(request);
+            return true;
+        }
+    }
+
     private void Send(string text)
     {
         lock (_jobs)
@@ -203,7 +227,11 @@ internal sealed class RemoteShell : IAsyncDisposable
             }
             else if (line.Split(':') is [var number, var kind, var text] && int.TryParse(number, out var id))
             {
-                (_answered, _isStalled) = kind == "q" ? (_answered + 1, false) : (_answered, _isStalled);
+                if (kind == "q" && _queuedSizes.TryDequeue(out _))
+                {
+                    (_answered, _isStalled) = (_answered + 1, false);
+                }
+
                 var part = kind == "q" ? _output.TakeUnmarked() : Convert.FromBase64String(text);
                 _jobs.GetValueOrDefault(id)?.Take(part, isLast: kind != "o");
             }
