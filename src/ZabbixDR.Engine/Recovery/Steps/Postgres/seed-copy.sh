@@ -9,9 +9,13 @@ exec 2>/dev/null
 if cp --reflink=always -- "$used/PG_VERSION" .; then
     cp -RP --reflink=always -- "$used/base" .
 elif [ -n "$before" ] && cp -- "$used/PG_VERSION" .; then
-    (cd -- "$used" && find base -type f ! -newermt "@$before" -exec cp -P --parents -t "$copy" -- {} +)
+    # A backup has no unlogged or temporary tables, so the plan has found no disk space for them.
+    (cd -- "$used" && { find base -name '*_init'; find base -type f ! -newermt "@$before"; } | awk '
+        { relation = $0; sub(/[._].*/, "", relation) }
+        /_init$/ { unlogged[relation] }
+        /^base\/[0-9]+\/[0-9][0-9a-z._]*$/ && !(relation in unlogged)' | xargs -r cp -P --parents -t "$copy" --)
 else
     rm -f PG_VERSION
 fi
-# A link would lead the restore to the data in use.
-find . -type l -delete
+# A link would lead the restore to the data in use. pgBackRest 2.50 fails on an empty file if the set has its blocks.
+find . \( -type l -o -type f -empty \) -delete
