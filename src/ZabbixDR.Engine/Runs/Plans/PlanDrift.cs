@@ -90,6 +90,8 @@ internal static partial class PlanDrift
 
     private static string? Difference(DrPlanStep planned, DrPlanStep found)
     {
+        found = (found as RunStep)?.KnowingOnly(planned) ?? found;
+
         // A time limit may follow the size of data in use. The planned one still serves if it is near the new one.
         var isNear = (planned.TimeLimit - found.TimeLimit).Duration() <= found.TimeLimit / 4;
         var (before, now) = (Parts(planned), Parts(isNear ? found with { TimeLimit = planned.TimeLimit } : found));

@@ -38,6 +38,10 @@ internal sealed record VerifyTargetReachable : RunStep
     public RecoverySearch ToSearch() =>
         Request.Search with { Commit = Position is null ? null : PgLsn.Parse(Position) };
 
+    // The target may have been archived only after the planning.
+    public override RunStep KnowingOnly(DrPlanStep planned) =>
+        planned is VerifyTargetReachable { Position: null } ? this with { Position = null } : this;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var (_, path) = await PathSelection.RequireAsync(Deployment, ToSearch(), isArchiving: false, cancellation)
