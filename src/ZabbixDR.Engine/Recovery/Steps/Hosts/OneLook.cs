@@ -6,7 +6,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 /// </summary>
 internal static class OneLook
 {
-    public static async Task<DrPlan> PlanAsync(Func<Task<DrPlan>> plan)
+    public static async Task<T> PlanAsync<T>(Func<Task<T>> plan)
     {
         var own = new SharedReads();
         await using (own.ConfigureAwait(false))
