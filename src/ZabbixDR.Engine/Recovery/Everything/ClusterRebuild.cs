@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.Everything;
@@ -66,6 +67,8 @@ internal sealed class ClusterRebuild : RebuildLayout
 
     public override IEnumerable<DrPlanStep> BeforeStart(ClusterToRestore facts) =>
         [VerifyNoOtherLeader.Plan(EtcdOf(facts), PatroniNodes(facts).Select(node => node.Name))];
+
+    public override DrPlanStep BeforeZabbix(INode zabbix) => WaitForDatabasePath.Plan(zabbix);
 
     private static List<string> EtcdOf(ClusterToRestore facts) => [.. facts.Members.Select(one => one.Node.Name)];
 

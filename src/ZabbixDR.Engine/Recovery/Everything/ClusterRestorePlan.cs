@@ -210,7 +210,7 @@ public static class ClusterRestorePlan
                 Start(node => node.Name == target.Node.Name),
                 [facts.Zabbix.Count == 0 ? null : CompareZabbix()]),
             .. PlanSteps.InParallel([
-                .. facts.LeavesZabbixStopped ? [] : WaitForDatabasePath.Plan(deployment, facts.Zabbix),
+                .. facts.LeavesZabbixStopped ? [] : facts.Zabbix.Select(server => layout.BeforeZabbix(server.Node)),
                 .. facts.Zabbix.Select(DrPlanStep (server) => facts.LeavesZabbixStopped
                     ? LiftFence.UntilStart(server.Node, server.Unit, enablesAlways: true)
                     : UnfenceUnit.Plan(server.Node, server.Unit, PrimaryIsUp)),

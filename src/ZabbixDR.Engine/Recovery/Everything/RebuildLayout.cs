@@ -62,4 +62,6 @@ internal abstract class RebuildLayout
 
     /// <summary>The last checks before the service starts.</summary>
     public virtual IEnumerable<DrPlanStep> BeforeStart(ClusterToRestore facts) => [];
+
+    public virtual DrPlanStep? BeforeZabbix(INode zabbix) => null;
 }

@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs.Blocks;
 using ZabbixDR.Engine.Runs.Plans;
 
@@ -62,10 +63,16 @@ internal sealed class ClusterPhases(DeploymentSession deployment, PointInTimeRec
         .. PlanSteps.InParallel(Recovery.Servers.Select(server => StopLeftover(server, PatroniMayLeaveIt))),
     ];
 
-    protected override IEnumerable<DrPlanStep?> BeforeStart() => PlanSteps.SideBySide(
-        [SaveConfiguration() is { } saved ? PutConfigurationBack.Plan(saved, NoOtherLeader.Voters) : null],
-        [Replicas.Count == 0 ? null : VerifyServersStopped.Plan(Target, Replicas)],
-        [Recovery.Off.Count == 0 ? null : VerifyFenced(Deployment, Recovery.Off), NoOtherLeader]);
+    // One after the other: if a check fails, the resumed run must still make the later ones.
+    protected override IEnumerable<DrPlanStep?> BeforeStart() =>
+    [
+        SaveConfiguration() is { } saved ? PutConfigurationBack.Plan(saved, NoOtherLeader.Voters) : null,
+        Replicas.Count == 0 ? null : VerifyServersStopped.Plan(Target, Replicas),
+        Recovery.Off.Count == 0 ? null : VerifyFenced(Deployment, Recovery.Off),
+        NoOtherLeader,
+    ];
+
+    protected override DrPlanStep BeforeZabbix(INode zabbix) => WaitForDatabasePath.Plan(zabbix);
 
     protected override DrPlanStep? AfterStart() => IsConfigurationLost
         ? null

@@ -193,7 +193,7 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
         AfterStart(),
         Request.LeaveZabbixStopped ? null : CompareZabbixSchema.PlanForResume(Target.Node, recovery.Zabbix),
         .. PlanSteps.InParallel([
-            .. Request.LeaveZabbixStopped ? [] : WaitForDatabasePath.Plan(deployment, recovery.Zabbix),
+            .. Request.LeaveZabbixStopped ? [] : recovery.Zabbix.Select(zabbix => BeforeZabbix(zabbix.Node)),
             .. recovery.Zabbix.Select(DrPlanStep (zabbix) => Request.LeaveZabbixStopped
                 ? LiftFence.UntilStart(zabbix.Node, zabbix.Unit) with { UnlessFits = recovery.Target.Node.Name }
                 : UnfenceUnit.Plan(zabbix.Node, zabbix.Unit, PrimaryIsUp)),
@@ -233,6 +233,8 @@ internal abstract class PointInTimePhases(DeploymentSession deployment, PointInT
     protected abstract IEnumerable<DrPlanStep?> BeforeStart();
 
     protected virtual DrPlanStep? AfterStart() => null;
+
+    protected virtual DrPlanStep? BeforeZabbix(INode zabbix) => null;
 
     // At its stop, Zabbix writes its cache into the database. Without one it tries forever, and must be killed.
     protected IEnumerable<FenceUnit> FenceZabbix() => recovery.Zabbix

@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.PointInTime;
 using ZabbixDR.Engine.Recovery.PointInTime.Steps;
+using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.History;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Passwords;
@@ -13,6 +14,7 @@ using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Tests.Observation;
 using ZabbixDR.Engine.Tests.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
+using ZabbixDR.Engine.Tests.Runs;
 using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
 using static ZabbixDR.Engine.Tests.Recovery.SamplePlanning;
 
@@ -88,6 +90,24 @@ public sealed class PointInTimePlanTests
         Assert.Equal(
             steps.OfType<FenceUnit>().Where(step => step.Node is not (A or B)).Select(step => step.Id).Order(),
             earlier.Where(id => id.StartsWith("fence-", StringComparison.Ordinal)).Order());
+    }
+
+    [Fact]
+    public void A_resume_after_a_failed_check_repeats_the_later_ones_before_the_start() => Assert.All(
+        Draft(Healthy).Steps.SkipWhile(step => step is not MoveDataAside).TakeWhile(step => !step.PointOfNoReturn),
+        step => Assert.True(step is { Lane: null, Parallel: false }, step.Id));
+
+    [Theory]
+    [InlineData(null, "0/3000028", 0)]
+    [InlineData("0/3000028", "0/3000028", 0)]
+    [InlineData("0/3000028", "0/4000028", 1)]
+    public void A_plan_still_fits_when_its_target_has_been_archived(string? planned, string found, int differences)
+    {
+        var step = Draft(Healthy).Steps.OfType<VerifyTargetReachable>().Single();
+
+        Assert.Equal(differences, PlanDrift.Between(With(planned), With(found)).Count);
+
+        DrPlan With(string? position) => PlanSamples.Whole with { Steps = [step with { Position = position }] };
     }
 
     [Fact]

@@ -13,12 +13,7 @@ internal sealed record WaitForDatabasePath : NodeStep
 
     private StepState _look = StepState.NotDone("DBHost was not tried yet");
 
-    /// <summary>One step for each Zabbix server of a cluster. A single server has no load balancer.</summary>
-    public static IEnumerable<WaitForDatabasePath> Plan(
-        DeploymentSession deployment, IEnumerable<(INode Node, string Unit)> zabbix) =>
-        deployment.Layout.Choose(zabbix, []).Select(server => Plan(server.Node));
-
-    private static WaitForDatabasePath Plan(INode node) => new()
+    public static WaitForDatabasePath Plan(INode node) => new()
     {
         Id = $"wait-database-{node.Name}",
         Node = node.Name,
