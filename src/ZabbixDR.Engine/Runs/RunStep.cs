@@ -56,7 +56,9 @@ internal abstract record RunStep : DrPlanStep, IStepWork
     /// <summary>Whether a resumed run with these steps left does it again, although it is done.</summary>
     public virtual bool IsRepeatedBefore(IEnumerable<DrPlanStep> left) => false;
 
-    /// <summary>The step of a new plan, without what only saves time and the planned one could not know.</summary>
+    /// <summary>
+    /// This step for a comparison with an earlier plan's. It leaves out optional hints that the earlier one lacks.
+    /// </summary>
     public virtual RunStep KnowingOnly(DrPlanStep planned) => this;
 
     /// <summary>Whether a repeat would end with the error of this id again.</summary>

@@ -11,7 +11,8 @@ internal sealed record WaitForPrimary : WaitForWrites
 {
     // Patroni decides in its first loop after the server answers, which takes a second. It does not promote a server
     // that is too far behind the old leader (maximum_lag_on_failover), or that the key sync does not name. Recovered
-    // data is behind, so its failover is requested before that loop. Old data gets this long.
+    // data is behind, so its failover is requested before that loop. In a rollback, Patroni first has this long to
+    // promote the old data by itself.
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1.5);
 
     // Patroni itself waits twice loop_wait, which is 20 s by default.
@@ -22,6 +23,7 @@ internal sealed record WaitForPrimary : WaitForWrites
 
     public required string Timeline { get; init; }
 
+    // Only a rollback accepts any timeline.
     private bool IsRecovered => Timeline != "0";
 
     /// <param name="node">The server's node.</param>
