@@ -56,6 +56,14 @@ public abstract record NodeCommand
     /// </summary>
     public string? Title { get; init; }
 
+    /// <summary>A folder that comes before the node's PATH. It need not exist, and only root may write to it.</summary>
+    internal string? SearchedFirst { get; init; }
+
+    /// <summary>The program and arguments to start.</summary>
+    internal string[] Words => SearchedFirst is null
+        ? [Program, .. Arguments]
+        : ["sh", "-c", """PATH=$1:$PATH; shift; exec "$@" """, "sh", SearchedFirst, Program, .. Arguments];
+
     /// <summary>The command in a message: its title, or its words without the text of a script.</summary>
     internal string Name => Title ?? string.Join(
         ' ', Arguments.Prepend(Program).Select(word => IsScript(word) ? "<script>" : ShellQuoting.Quote([word])));

@@ -131,8 +131,10 @@ internal sealed partial record Psql(PostgresSettings Server, params string[] Sta
     /// <summary>The command, quoted for a shell, without its script.</summary>
     public override string ToString() => ShellQuoting.Quote([Program, .. Arguments]);
 
+    // Debian's /usr/bin/psql is a Perl script, which takes five times as long to start as the program that it runs.
     private NodeCommand Complete(NodeCommand command) => command with
     {
+        SearchedFirst = PlatformLayout.Debian.PostgresBinDirectory(Server.Version),
         User = Server.User,
         Title = Title,
         TimeLimit = TimeLimit,

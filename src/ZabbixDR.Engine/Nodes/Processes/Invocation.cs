@@ -20,8 +20,7 @@ internal sealed record Invocation(IReadOnlyList<string> Vector, ReadOnlyMemory<b
     {
         var question = (command as ObservingCommand)?.Question;
         var isAnswered = become?.ObservingProgram is not null && question is not null;
-        IReadOnlyList<string> program =
-            isAnswered ? [become!.ObservingProgram!, question!] : [command.Program, .. command.Arguments];
+        IReadOnlyList<string> program = isAnswered ? [become!.ObservingProgram!, question!] : command.Words;
         // The sudo rules for observers name the exact program, which clears its environment itself.
         IReadOnlyList<string> sudo =
             [.. become?.Vector ?? [], .. become is null || isAnswered ? [] : PlainEnvironment.Prefix];

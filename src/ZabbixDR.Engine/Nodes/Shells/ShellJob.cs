@@ -40,8 +40,8 @@ internal sealed class ShellJob : INodeProcess
         IEnumerable<string[]> lines =
         [
             .. command.Environment.Select(one => new[] { "export", $"{one.Key}={one.Value.Reveal()}" }),
-            ["need", command.Program],
-            [.. start, command.Program, .. command.Arguments],
+            ["need", command.Words[0]],
+            [.. start, .. command.Words],
         ];
         var job = $"job() {{ {string.Join("; ", lines.Select(ShellQuoting.Quote))}; }}";
         return isQueued ? $"{{ queue {id} {ShellQuoting.Quote([job])}; }}\n" : $"{{ {job}; run {id}; }}\n";

@@ -77,6 +77,7 @@ internal abstract class GuardedNode : WrappedNode
             Use = command.Use,
             IsRepeatable = command.IsRepeatable,
             Environment = command.Environment,
+            SearchedFirst = command.SearchedFirst,
             AcceptedExitCodes = [.. command.AcceptedExitCodes, Refused],
             Title = command.Name,
         };
