@@ -15,7 +15,7 @@ spool=$PWD/base/pgsql_tmp/pgsql_tmp.zabbixdr-wal
 prefetch() {
     megabytes=$(df -m --output=avail,size . | awk 'END { n = int(($1 - $2 / 20) / 8); print (n > 512 ? 512 : n < 64 ? 64 : n) }')
     # pgBackRest queues at least two segments, however large they are.
-    [ "$megabytes" -ge $((2 * ${WAL_SEGMENT_MB:-16})) ] && mkdir -p -- "$spool" || return 2
+    [ "$megabytes" -ge $((2 * ${WAL_SEGMENT_MB:-16})) ] || return 2
     # If the asynchronous process cannot work here, each segment would wait for the timeout. So after three failures in
     # a row, nothing more is prefetched.
     failures=0
@@ -30,23 +30,34 @@ prefetch() {
     return "$code"
 }
 
-# The replay waits for each start of pgBackRest. So only every fourth segment goes through it, which is enough to refill
-# the queue. The others are taken from the queue directly. History files are never queued.
-case $name in
-    *.*) (exit 2) ;;
-    *[048C]) prefetch "$@" ;;
-    *) mv -- "$spool"/archive/*/in/"$name" "$path" 2>/dev/null || prefetch "$@" ;;
-esac
+# History files are never queued.
+case $name in *.*) exec "$@" --no-archive-async ;; esac
+
+# A prefetch with fewer segments than processes takes a second, because pgBackRest ends the idle ones in turn. So it is
+# not used for a replay of three segments, or for one that PostgreSQL reads again, as it does at the end of a recovery.
+position=$((0x${name#????????})) count=0 last=0
+[ ! -s "$spool/fetched" ] || read -r count last <"$spool/fetched"
+if [ "$count" -lt 3 ] || [ "$position" -le "$last" ]; then
+    (exit 2)
+else
+    # The replay waits for each start of pgBackRest. So only every fourth segment goes through it, which is enough to
+    # refill the queue. The others are taken from the queue directly.
+    case $name in
+        *[048C]) prefetch "$@" ;;
+        *) mv -- "$spool"/archive/*/in/"$name" "$path" 2>/dev/null || prefetch "$@" ;;
+    esac
+fi
 code=$?
 
 # Two asynchronous processes can race for pgBackRest's lock (cmdArchiveGet in get.c), and the call then times out on an
 # intact archive. Its answer "not found" may come from a listing that is older than the segment, and would end the
 # recovery early. So only a synchronous call decides that a file is missing or unreadable.
 if [ "$code" -le 1 ] && [ -e "$spool/failures" ]; then rm -f -- "$spool/failures"; fi
-[ "$code" -eq 0 ] || exec "$@" --no-archive-async
+[ "$code" -eq 0 ] || "$@" --no-archive-async || exit
+{ [ -d "$spool" ] || mkdir -p -- "$spool"; echo "$((count + 1)) $position" >"$spool/fetched"; } 2>/dev/null
 
 # PostgreSQL flushes each segment before it reads it (KeepFileRestoredFromArchive). This flushes the next one meanwhile.
-if [ -n "${WAL_IS_FLUSHED:-}" ]; then
+if [ "$code" -eq 0 ] && [ -n "${WAL_IS_FLUSHED:-}" ]; then
     set -- "$spool"/archive/*/in/*[0-9A-F]
     sync -- "$1" >/dev/null 2>&1 &
 fi

@@ -12,6 +12,15 @@ public sealed class RestoreCommandTests : IDisposable
     private const string Queue = "base/pgsql_tmp/pgsql_tmp.zabbixdr-wal/archive/zabbix/in";
 
     private readonly string _data = Directory.CreateTempSubdirectory("zabbixdr 100% ").FullName;
+    private readonly string[] _firstCalls;
+
+    // Most tests concern a replay that has come as far as the prefetch.
+    public RestoreCommandTests()
+    {
+        Assert.All([1, 2, 3], number => Assert.Equal(0, Fetch(Named(number))));
+        _firstCalls = Calls;
+        File.Delete(In("calls"));
+    }
 
     private string[] Calls => File.Exists(In("calls")) ? File.ReadAllLines(In("calls")) : [];
 
@@ -39,6 +48,23 @@ public sealed class RestoreCommandTests : IDisposable
         Assert.Equal(expected, Fetch(Segment, first, second));
 
     [Fact]
+    public void The_first_three_segments_and_one_that_is_read_again_start_no_prefetch()
+    {
+        Fetch(Named(2));
+
+        Assert.All([.. _firstCalls, Assert.Single(Calls)], call => Assert.EndsWith(" --no-archive-async", call));
+    }
+
+    [Fact]
+    public void A_segment_that_a_later_timeline_lacks_is_prefetched_from_the_earlier_one()
+    {
+        Assert.Equal(1, Fetch("000000020000000000000005", 1, 1));
+        Fetch(Segment);
+
+        Assert.Contains($"{Segment} fetched --archive-async ", Calls[^1]);
+    }
+
+    [Fact]
     public void The_prefetch_overrides_a_priority_in_the_configuration_file_with_its_own()
     {
         Fetch(Segment);
@@ -52,7 +78,7 @@ public sealed class RestoreCommandTests : IDisposable
     {
         int[] codes = [82, 82, 0, 82, 82, 1, 82, 82, 82, 82, 82];
 
-        Assert.All(codes, code => Assert.Equal(0, Fetch(Segment, code)));
+        Assert.All(codes, (code, index) => Assert.Equal(0, Fetch(Named(5 + index), code)));
 
         Assert.Equal(9, Calls.Count(call => call.Contains(" --archive-async ")));
     }
@@ -101,6 +127,8 @@ public sealed class RestoreCommandTests : IDisposable
         Assert.Equal("000000010000000000000007", File.ReadAllText(In("fetched")));
         Assert.Contains(" 000000010000000000000008 ", Assert.Single(Calls));
     }
+
+    private static string Named(int number) => $"0000000100000000{number:X8}";
 
     private string In(string name) => Path.Combine(_data, name);
 
