@@ -13,6 +13,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 internal sealed record RestoreBackupSet : UnitStep
 {
     // An interrupted restore continues (--delta). The mark is written last, once all data is on disk.
+    // The seed is flushed while pgBackRest verifies it.
     // pgBackRest creates the folders before it saves backup.manifest, and ignores --delta without that file
     // (restore.c). So a directory that has only those folders gets an empty one.
     private const string Script =
@@ -23,7 +24,9 @@ internal sealed record RestoreBackupSet : UnitStep
         [ -z "$used" ] || as_user "$user" sh -c "$seed" zabbixdr "$used" "$data" "$before"
         files=$(as_user "$user" find "$data" -type f ! -name 'backup.manifest*' -print -quit) || files=unknown
         if [ -z "$files" ] && [ -d "$data/global" ]; then as_user "$user" touch -- "$data/backup.manifest"; fi
+        as_owner "$data" sync -f -- "$data" &
         as_user "$user" "$@"
+        wait $!
         as_owner "$data" sync -f -- "$data"
         mark "$mark"
         """;
