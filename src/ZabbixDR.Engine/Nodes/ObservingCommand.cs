@@ -7,8 +7,8 @@ public sealed record ObservingCommand : NodeCommand
 {
     private static readonly string[] s_quick =
     [
-        "cat", "date", "df", "grep", "head", "id", "ls", "mountpoint", "ps", "readlink", "realpath", "sed", "stat",
-        "systemctl", "test", "true",
+        "cat", "date", "dd", "df", "grep", "head", "id", "ls", "mountpoint", "ps", "readlink", "realpath", "sed",
+        "stat", "systemctl", "test", "true",
     ];
 
     /// <summary>Creates the command.</summary>

@@ -57,24 +57,13 @@ internal sealed record ConfirmExchange : ExaminingStep
     {
         await EnsureAsync(cancellation).ConfigureAwait(false);
         var recovery = new PausedRecovery(Server, Changed, Request);
+        var finding = DrException.TryAsync(() => FindSchemaAsync(s_query, cancellation));
         var target = await recovery.ReadTargetAsync(cancellation).ConfigureAwait(false);
-        var (schema, _) = await DrException.TryAsync(() => FindSchemaAsync(s_query, cancellation))
-            .ConfigureAwait(false);
+        var (schema, _) = await finding.ConfigureAwait(false);
         var chosen = Requested;
         while (true)
         {
-            var primary = new QueriedServer(RunNodes.Change(Primary), Server.Settings);
-            var data = await ExamineAsync(DataSurvey.ReadAsync(primary, cancellation)!, cancellation)
-                .ConfigureAwait(false);
-            data = await data.WithOverdueAsync(Recovered, primary, chosen, cancellation).ConfigureAwait(false);
-            var last = await recovery.ReadLastCommitAsync(cancellation).ConfigureAwait(false);
-            var undone = UndoneChanges.ReadAsync(
-                RunNodes.Observe(Primary),
-                Deployment.Topology.Postgres!,
-                last ?? target.AsTime,
-                last is null ? null : data.Then.Zabbix,
-                cancellation);
-            data = data with { Undone = await undone.ConfigureAwait(false) };
+            var (data, last) = await ReadAsync(recovery, target, chosen, cancellation).ConfigureAwait(false);
             var answer = await AskAsync(Describe(target, last, data, chosen, schema?.Owner ?? ""), cancellation)
                 .ConfigureAwait(false);
             if (answer.IsYes)
@@ -116,6 +105,23 @@ internal sealed record ConfirmExchange : ExaminingStep
             var facts = new Dictionary<string, string> { [PointInTimeFacts.LaterTarget] = target.Value! };
             _look = (target == Request.Target ? confirmed : confirmed with { Facts = facts }).With(findings);
         }
+    }
+
+    private async Task<(ExaminedData Data, DateTimeOffset? LastCommit)> ReadAsync(
+        PausedRecovery recovery, RecoveryTarget target, CutoverNotes chosen, CancellationToken cancellation)
+    {
+        var primary = new QueriedServer(RunNodes.Change(Primary), Server.Settings);
+        var last = await recovery.ReadLastCommitAsync(cancellation).ConfigureAwait(false);
+        var data = await ExamineAsync(DataSurvey.ReadAsync(primary, cancellation)!, cancellation).ConfigureAwait(false);
+        var overdue = data.WithOverdueAsync(Recovered, primary, chosen, cancellation);
+        var undone = UndoneChanges.ReadAsync(
+            RunNodes.Observe(Primary),
+            Deployment.Topology.Postgres!,
+            last ?? target.AsTime,
+            last is null ? null : data.Then.Zabbix,
+            cancellation);
+        await Task.WhenAll(overdue, undone).ConfigureAwait(false);
+        return (await overdue.ConfigureAwait(false) with { Undone = await undone.ConfigureAwait(false) }, last);
     }
 
     // A primary whose clock was ahead for a moment ends the recovery early. The last commit shows that.

@@ -57,7 +57,11 @@ internal sealed record EndUnits : NodeStep
     {
         foreach (var unit in await FindUnitsAsync(cancellation).ConfigureAwait(false))
         {
-            await NodeUnits.CancelAsync(Changed, unit.Name, cancellation).ConfigureAwait(false);
+            if (unit.State == UnitState.Running)
+            {
+                await NodeUnits.CancelAsync(Changed, unit.Name, cancellation).ConfigureAwait(false);
+            }
+
             await NodeUnits.ForgetAsync(Changed, unit.Name, cancellation).ConfigureAwait(false);
         }
 
