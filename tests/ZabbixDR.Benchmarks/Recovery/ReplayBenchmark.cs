@@ -10,6 +10,7 @@ namespace ZabbixDR.Benchmarks;
 internal sealed class ReplayBenchmark(TwoSiteLab lab, string state)
 {
     private const string Host = "zabbix";
+    private const double Goal = 0.8;
 
     // As Zabbix writes: each transaction has one value of 100 items, and 10,000 items take turns.
     private const string WriteValues =
@@ -59,7 +60,7 @@ internal sealed class ReplayBenchmark(TwoSiteLab lab, string state)
         await one.BackUpAsync();
         string[] expert = ["1GB", "-c", "shared_buffers=1GB", "-c", "max_wal_size=16GB"];
         var ratio = await one.CompareAsync("local", rounds, await one.WriteAsync(megabytes), expert);
-        return Duel.Judge("at most 0.9 of the time of a tuned replay", ratio <= 0.9);
+        return Duel.Judge($"at most {Goal} of the time of a tuned replay", ratio <= Goal);
     });
 
     public static Task<bool> DistantAsync(int rounds, int megabytes) => OnLabAsync(async one =>
@@ -69,7 +70,7 @@ internal sealed class ReplayBenchmark(TwoSiteLab lab, string state)
         var target = await one.WriteAsync(megabytes);
         await one.Lab.DelayAsync(new LinkDelay(TimeSpan.FromMilliseconds(40)) { IsOfObjectStore = true });
         var ratio = await one.CompareAsync("S3 at 40 ms", rounds, target, ["256MB"]);
-        return Duel.Judge("at most the time of a replay that prefetches", ratio <= 1);
+        return Duel.Judge($"at most {Goal} of the time of a replay that prefetches", ratio <= Goal);
     });
 
     /// <summary>Compares five times the WAL with half of it.</summary>
