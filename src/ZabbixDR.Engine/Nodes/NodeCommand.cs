@@ -56,7 +56,7 @@ public abstract record NodeCommand
     /// </summary>
     public string? Title { get; init; }
 
-    /// <summary>A folder that comes before the node's PATH. It need not exist, and only root may write to it.</summary>
+    /// <summary>A folder that comes before the PATH of the command's user. It need not exist.</summary>
     internal string? SearchedFirst { get; init; }
 
     /// <summary>The program and arguments to start.</summary>

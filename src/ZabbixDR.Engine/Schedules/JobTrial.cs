@@ -176,8 +176,9 @@ internal sealed class JobTrial(DeploymentSession deployment, ScheduledHost host,
 
         if (node.Definition.Roles.Contains(NodeRole.Postgres))
         {
-            var query = Psql.OnCluster(postgres, "SELECT 1");
-            await TryAsync([], () => query.ReadAsync(node, cancellation)).ConfigureAwait(false);
+            // The jobs take psql from the PATH.
+            var query = Psql.OnCluster(postgres, "SELECT 1").ToObserving() with { SearchedFirst = null };
+            await TryAsync([], () => node.RunAsync(query, cancellation)).ConfigureAwait(false);
         }
 
         await TryAsync([], async () =>

@@ -68,7 +68,7 @@ internal abstract class GuardedNode : WrappedNode
     {
         var patience = Patience(command).ToString(CultureInfo.InvariantCulture);
         string[] guard = ["-c", _script, Folder, patience, command.User ?? "root", _argument];
-        return new ChangingCommand("sh", [.. guard, command.Program, .. command.Arguments])
+        return new ChangingCommand("sh", [.. guard, .. command.Words])
         {
             User = "root",
             OnBehalfOf = command.User,
@@ -77,7 +77,6 @@ internal abstract class GuardedNode : WrappedNode
             Use = command.Use,
             IsRepeatable = command.IsRepeatable,
             Environment = command.Environment,
-            SearchedFirst = command.SearchedFirst,
             AcceptedExitCodes = [.. command.AcceptedExitCodes, Refused],
             Title = command.Name,
         };

@@ -16,6 +16,19 @@ public sealed class LocalNodeTests : IAsyncDisposable
     private readonly Node _node = LocalNode.Here();
 
     [Fact]
+    public async Task A_folder_that_is_searched_first_may_lack_the_program()
+    {
+        var read = new ObservingCommand("printenv", "PATH") { SearchedFirst = "/no such folder" };
+        var change = new ChangingCommand("printenv", "PATH") { SearchedFirst = read.SearchedFirst };
+        var missing = new ObservingCommand("no-such-program") { SearchedFirst = read.SearchedFirst };
+
+        Assert.StartsWith("/no such folder:/", (await _node.RunAsync(read, default)).Output);
+        Assert.StartsWith("/no such folder:/", (await _node.RunAsync(change, default)).Output);
+        var error = await Assert.ThrowsAsync<DrException>(() => _node.RunAsync(missing, default));
+        Assert.Equal("ProgramMissing", error.Id);
+    }
+
+    [Fact]
     public async Task Output_exit_code_and_messages_come_back()
     {
         var result = await _node.RunAsync(

@@ -56,7 +56,9 @@ internal static class SimulatedChanges
             node.Deployment.Violate($"{node.Name} ran {program} for number {number} after {now} was given out");
         }
 
-        return Inner(node, number, program, arguments, input);
+        return arguments is ["-c", _, "sh", SimulatedPostgres.Bin, "psql", .. var ofPsql]
+            ? Inner(node, number, "psql", ofPsql, input)
+            : Inner(node, number, program, arguments, input);
     }
 
     // A change is announced first: the node's journal, of the run that has the number, has the intent of a step that

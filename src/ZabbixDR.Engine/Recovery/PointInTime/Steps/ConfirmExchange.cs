@@ -58,8 +58,9 @@ internal sealed record ConfirmExchange : ExaminingStep
         await EnsureAsync(cancellation).ConfigureAwait(false);
         var recovery = new PausedRecovery(Server, Changed, Request);
         var finding = DrException.TryAsync(() => FindSchemaAsync(s_query, cancellation));
-        var target = await recovery.ReadTargetAsync(cancellation).ConfigureAwait(false);
-        var (schema, _) = await finding.ConfigureAwait(false);
+        var reading = recovery.ReadTargetAsync(cancellation);
+        await Task.WhenAll(reading, finding).ConfigureAwait(false);
+        var (target, (schema, _)) = (await reading.ConfigureAwait(false), await finding.ConfigureAwait(false));
         var chosen = Requested;
         while (true)
         {

@@ -57,7 +57,7 @@ internal sealed record EndUnits : NodeStep
     {
         foreach (var unit in await FindUnitsAsync(cancellation).ConfigureAwait(false))
         {
-            if (unit.State == UnitState.Running)
+            if (unit.Ended is null)
             {
                 await NodeUnits.CancelAsync(Changed, unit.Name, cancellation).ConfigureAwait(false);
             }
