@@ -20,6 +20,9 @@ public abstract partial class RecoveryChain(LabFixture fixture) : IAsyncLifetime
 
     private protected ConfirmedRows Rows { get; private set; } = null!;
 
+    /// <summary>The limits of <see cref="RecoveryLoad"/>, by cmdlet.</summary>
+    protected Dictionary<string, int> ProcessLimits { get; set; } = [];
+
     protected string TopologyFile => Path.Combine(_folder, "zabbixdr.yaml");
 
     /// <summary>The command that writes <see cref="TopologyFile"/> from the first server.</summary>
@@ -118,7 +121,8 @@ public abstract partial class RecoveryChain(LabFixture fixture) : IAsyncLifetime
         var target = DateTimeOffset.UtcNow;
         await Wait.UntilAsync("rows after the target", s_patience, () => Rows.Count > kept + 2 ? null : "few", default);
         await (afterTarget?.Invoke() ?? Task.CompletedTask);
-        var result = Assert.Single(Run($"Restore-PgPointInTime '{target:O}'").As<PgPointInTimeRestore>());
+        var run = await RecoverAsync($"Restore-PgPointInTime '{target:O}'");
+        var result = Assert.Single(run.As<PgPointInTimeRestore>());
         await RequireServiceAsync(lostAfter: kept);
 
         // The row after the kept ones may have been under way at the target.
@@ -135,7 +139,7 @@ public abstract partial class RecoveryChain(LabFixture fixture) : IAsyncLifetime
         RunReadiness();
         var before = Rows.Count;
         await Lab.KillAsync("B");
-        var run = Run("Invoke-DrFailover -To A -Fenced B");
+        var run = await RecoverAsync("Invoke-DrFailover -To A -Fenced B");
         var failover = Assert.Single(run.As<DrRun>());
 
         // Whether a step stalls, or a repository answers late, depends on the load of the machine.
@@ -153,13 +157,13 @@ public abstract partial class RecoveryChain(LabFixture fixture) : IAsyncLifetime
         await (rebuild ?? RebuildInPlaceAsync)();
         await RequireServiceAsync(site: "A");
 
-        Run("Invoke-DrSwitchback B");
+        await RecoverAsync("Invoke-DrSwitchback B");
         await RequireServiceAsync(site: "B");
 
         async Task RebuildInPlaceAsync()
         {
             await Lab.ReplaceAsync("B");
-            Run("Restore-DrSite B");
+            await RecoverAsync("Restore-DrSite B");
         }
     }
 
@@ -251,7 +255,7 @@ public abstract partial class RecoveryChain(LabFixture fixture) : IAsyncLifetime
 
         var first = Lab.Plan.FirstServer.Name;
         var command = $"Restore-DrCluster {first}";
-        Run(prepare is null ? command : await prepare(command));
+        await RecoverAsync(prepare is null ? command : await prepare(command));
         await RequireServiceAsync(lostAfter: archived);
         Assert.Equal(first, await Lab.LeaderAsync());
         await Lab.WaitHealthyAsync();
@@ -341,6 +345,11 @@ public abstract partial class RecoveryChain(LabFixture fixture) : IAsyncLifetime
         s_patience,
         async stop => await Lab.QueryAsync(server, "zabbix", query, stop) == "t" ? null : "not yet",
         default);
+
+    private protected async Task<ScriptRun> RecoverAsync(string command) =>
+        ProcessLimits.TryGetValue(command.Split(' ')[0], out var limit)
+            ? await RecoveryLoad.RequireAsync(Lab, limit, () => Run(command))
+            : Run(command);
 
     private protected ScriptRun Run(string command) =>
         _session.Run($"$ConfirmPreference = 'None'; {command}").Require();

@@ -7,6 +7,15 @@ public sealed class ReferenceChainTests(LabFixture fixture) : RecoveryChain(fixt
     [Fact]
     public async Task Each_recovery_runs_unaided_after_discovery_and_every_confirmed_row_is_accounted_for()
     {
+        ProcessLimits = new()
+        {
+            ["Restore-PgPointInTime"] = 12_000,
+            ["Invoke-DrFailover"] = 5_000,
+            ["Restore-DrSite"] = 22_000,
+            ["Invoke-DrSwitchback"] = 6_000,
+            ["Restore-DrCluster"] = 32_000,
+        };
+
         // With no pool open on the standby, a login of the checks would open the first one.
         await Lab.ExecCheckedAsync("pg-siteB", "systemctl", "restart", "pgbouncer");
         await AdoptAsync();

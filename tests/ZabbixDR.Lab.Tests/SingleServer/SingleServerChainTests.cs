@@ -15,6 +15,8 @@ public sealed partial class SingleServerChainTests(LabFixture fixture) : SingleS
     [Fact]
     public async Task A_server_without_backups_is_protected_recovered_and_rebuilt()
     {
+        ProcessLimits = new() { ["Restore-PgPointInTime"] = 8_000, ["Restore-DrCluster"] = 8_000 };
+
         // Neither the set-up nor a recovery may stumble over these.
         await QueryAsync("ALTER SYSTEM SET summarize_wal = on; ALTER SYSTEM SET ssl = off");
         await ShellAsync($"echo 'hostssl all reports 192.0.2.0/24 md5' >>{await QueryAsync("SHOW hba_file")}");

@@ -27,7 +27,7 @@ public abstract class SingleServerRebuildChain(LabFixture fixture) : SingleServe
             + $"-KnownHostsFile {Lab.OperatorFolder}/known_hosts");
         Assert.Equal(File.ReadAllText(key).Trim(), File.ReadAllText(topology.Configuration.Key.Name));
         ConnectToNewHost(change);
-        var runs = Run("Restore-DrCluster");
+        var runs = await RecoverAsync("Restore-DrCluster");
 
         Assert.Equal([DrRunStatus.Succeeded, DrRunStatus.Succeeded], runs.As<DrRun>().Select(run => run.Status));
         Assert.All(

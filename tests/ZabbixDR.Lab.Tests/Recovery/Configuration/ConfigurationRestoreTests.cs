@@ -64,11 +64,10 @@ public sealed class ConfigurationRestoreTests : IAsyncLifetime
 
         var started = await Task.WhenAll(roles.Select(role => ProcessAsync(role.Host, role.Unit)));
 
-        var run = Assert.Single(
-            Run("param($a) Restore-DrConfiguration -ArchivePath $a -RestartService -Confirm:$false", _archive)
-                .As<DrRun>());
+        const string Script = "param($a) Restore-DrConfiguration -ArchivePath $a -RestartService -Confirm:$false";
+        var restored = await RecoveryLoad.RequireAsync(Lab, 4_000, () => Run(Script, _archive));
 
-        Assert.Equal(DrRunStatus.Succeeded, run.Status);
+        Assert.Equal(DrRunStatus.Succeeded, Assert.Single(restored.As<DrRun>()).Status);
         Assert.Empty(Compare());
         await Lab.WaitHealthyAsync();
         Assert.Equal(leader, await Lab.LeaderAsync());

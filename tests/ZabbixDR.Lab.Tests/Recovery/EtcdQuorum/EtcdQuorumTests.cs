@@ -105,7 +105,7 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
         await Lab.DestroyEtcdAsync("etcd-1");
         await Lab.KillAsync("etcd-2");
 
-        var first = Repair("-Fenced B").Require();
+        var first = await RecoveryLoad.RequireAsync(Lab, 4_000, () => Repair("-Fenced B"));
 
         var run = Assert.Single(first.As<DrRun>());
         Assert.Contains(run.ToDo, task => task.StartsWith("etcd-2: left out of etcd", StringComparison.Ordinal));

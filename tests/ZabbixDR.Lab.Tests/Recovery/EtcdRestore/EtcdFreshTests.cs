@@ -271,8 +271,9 @@ public sealed class EtcdFreshTests : IAsyncLifetime
             "param($s, $p) New-DrPlan { $s | Restore-EtcdSnapshot -Fresh } -OutFile $p", snapshot, plan).Require();
         Assert.DoesNotContain(Password, await File.ReadAllTextAsync(plan), StringComparison.Ordinal);
 
-        var run = Assert.Single(
-            _fixture.Session.Run("param($p) Invoke-DrPlan $p -Confirm:$false", plan).Require().As<DrRun>());
+        var invoked = await RecoveryLoad.RequireAsync(
+            Lab, 5_000, () => _fixture.Session.Run("param($p) Invoke-DrPlan $p -Confirm:$false", plan));
+        var run = Assert.Single(invoked.As<DrRun>());
         await IsFreshAsync();
         Assert.Equal("", await EtcdctlAsync("get", $"{Scope}/marked"));
 

@@ -104,7 +104,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
         Assert.StartsWith("prints: *** authorised use only ***", login.Actual, StringComparison.Ordinal);
         await EditConfigurationAsync("123456");
 
-        var run = Assert.Single(Restore().Require().As<DrRun>());
+        var run = Assert.Single((await RecoveryLoad.RequireAsync(Lab, 5_000, Restore)).As<DrRun>());
 
         await IsBackAsync();
         var settings = await EditConfigurationAsync("null");
