@@ -164,9 +164,10 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
 
         var failed = fixture.Session.Run(KilledOperator.Resume).SingleError;
 
-        // Patroni has several texts for a missing program, depending on how far the standby had come.
+        // Patroni has several texts for a missing program, depending on how far the standby had come. Once the standby
+        // has its data, Patroni logs only the program's name.
         var message = failed.Exception.Message;
-        Assert.True(message.Contains("/absent", StringComparison.Ordinal), message);
+        Assert.Matches("/absent|calling pg_controldata: FileNotFoundError", message);
         Assert.True(message.Contains("Waiting does not fix", StringComparison.Ordinal), message);
         await ShellAsync("pg-siteA", $"sed -i 's|bin_dir: /absent|bin_dir: |' {file}");
         foreach (var (host, unit) in s_services)
