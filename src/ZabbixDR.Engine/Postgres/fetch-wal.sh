@@ -33,8 +33,9 @@ prefetch() {
 # History files are never queued.
 case $name in *.*) exec "$@" --no-archive-async ;; esac
 
-# A prefetch with fewer segments than processes takes a second, because pgBackRest ends the idle ones in turn. So it is
-# not used for a replay of three segments, or for one that PostgreSQL reads again, as it does at the end of a recovery.
+# A prefetch takes a second if it has fewer segments than processes, because pgBackRest ends the idle ones in turn.
+# So the first three segments are fetched directly: a short replay needs no more. The same holds for a segment that
+# PostgreSQL reads again, as it does at the end of a recovery.
 position=$((0x${name#????????})) count=0 last=0
 [ ! -s "$spool/fetched" ] || read -r count last <"$spool/fetched"
 if [ "$count" -lt 3 ] || [ "$position" -le "$last" ]; then
