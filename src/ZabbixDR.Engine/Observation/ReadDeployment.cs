@@ -90,7 +90,7 @@ public static class ReadDeployment
         DeploymentSession deployment, DeploymentState state, Deadline deadline)
     {
         if (!state.WasRead(StateParts.ServerRoles | StateParts.Backups)
-            || state is not { Primary: { Postgres.Status: { } status } primary, Backups.Value: { } content })
+            || state is not { Primary: { Postgres.Answer: { } status } primary, Backups.Value: { } content })
         {
             return state;
         }

@@ -29,6 +29,9 @@ internal sealed class ServerState
     /// <exception cref="DrException">The state is unknown.</exception>
     public PostgresStatus? Status => Unknown is null ? _status : throw Unknown;
 
+    /// <summary>As <see cref="Status"/>, but null if the state is unknown: for a reading that must go on.</summary>
+    public PostgresStatus? Answer => _status;
+
     /// <summary>Whether it accepts writes.</summary>
     /// <exception cref="DrException">The state is unknown.</exception>
     public bool IsWritable => Status is { IsInRecovery: false };

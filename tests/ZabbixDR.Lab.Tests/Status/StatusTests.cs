@@ -61,4 +61,28 @@ public sealed class StatusTests(LabFixture fixture)
         await resumed;
         Assert.All(status.Nodes, node => Assert.Equal(NodeState.Reachable, node.State));
     }
+
+    // Patroni keeps its connection, and so still reports a primary.
+    [Fact]
+    public async Task A_primary_that_answers_only_its_Patroni_gets_a_scenario_instead_of_an_error()
+    {
+        var lab = fixture.Lab;
+        await lab.WaitHealthyAsync();
+        var primary = await lab.LeaderAsync();
+        var pid = await lab.ExecCheckedAsync(primary, "head", "-n1", $"{lab.HostPaths.PostgresData}/postmaster.pid");
+        await SignalAsync("STOP");
+        try
+        {
+            var scenario = Assert.Single(fixture.Session.Run("Get-DrScenario").Require().As<DrScenario>());
+
+            Assert.False(scenario.IsHealthy);
+            Assert.Contains(primary, scenario.Title, StringComparison.Ordinal);
+        }
+        finally
+        {
+            await SignalAsync("CONT");
+        }
+
+        Task SignalAsync(string signal) => lab.ExecCheckedAsync(primary, "sh", "-c", $"kill -{signal} {pid.Output}");
+    }
 }

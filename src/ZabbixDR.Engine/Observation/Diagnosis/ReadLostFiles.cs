@@ -11,14 +11,14 @@ internal static class ReadLostFiles
     public static async Task<DeploymentState> RunAsync(
         DeploymentSession deployment, DeploymentState state, Deadline deadline)
     {
-        var sets = state.Backups.Value?.InServiceOf(state.Primary?.Postgres.Status?.SystemIdentifier) ?? [];
+        var sets = state.Backups.Value?.InServiceOf(state.Primary?.Postgres.Answer?.SystemIdentifier) ?? [];
         var files = string.Join(',', sets.SelectMany(set => set.MissingFiles).Distinct());
         if (files.Length == 0 || state.Topology.Postgres is not { MonitorUser: null, Database: var database })
         {
             return state;
         }
 
-        var samples = await Task.WhenAll(state.Servers.Select(async server => server.Postgres.Status is null
+        var samples = await Task.WhenAll(state.Servers.Select(async server => server.Postgres.Answer is null
             ? null
             : (await deadline.AskAsync(server.Name, "Reading the files that a backup lacks", stop =>
                 SampleAsync(server.Name, stop)).ConfigureAwait(false)).Value)).ConfigureAwait(false);
@@ -49,12 +49,18 @@ internal static class ReadLostFiles
     }
 
     /// <summary>Refuses a server that is known to have lost a file, before it is promoted or copied.</summary>
-    /// <exception cref="DrException"><c>ServerLacksData</c>.</exception>
+    /// <exception cref="DrException"><c>ServerLacksData</c>; why its state or the primary's is unknown.</exception>
     public static async Task RequireNoneAsync(DeploymentSession deployment, string node, CancellationToken stop)
     {
         var (parts, limits) = (StateParts.ServerRoles | StateParts.Backups, deployment.Limits());
         var state = await ReadDeployment.PartsAsync(deployment, parts, limits.Usual, stop).ConfigureAwait(false);
         state = await ReadDeployment.WithLateBackupsAsync(deployment, state, stop).ConfigureAwait(false);
+        var needed = state.Servers.Where(server => server.Name == node || server == state.Primary);
+        if (needed.Select(server => server.Postgres.Unknown).OfType<DrException>().FirstOrDefault() is { } unknown)
+        {
+            throw unknown;
+        }
+
         using var deadline = new Deadline(limits.Longer, stop);
         state = (await MissingFiles.AddAsync(deployment, state, deadline).ConfigureAwait(false)).Value ?? state;
         state = await RunAsync(deployment, state, deadline).ConfigureAwait(false);
