@@ -26,16 +26,39 @@ internal static class ReadCauses
         var waiting = Task.WhenAll(state.Servers.Select(one => FindWaitingAsync(deployment, state, one, deadline)));
         var unmounted = Task.WhenAll(state.Nodes.Select(one => FindUnmountedAsync(deployment, state, one, deadline)));
         var storage = ReadStorageAsync(deployment, state, deadline);
-        await Task.WhenAll(nodes, cutOff, archives, waiting, unmounted, storage).ConfigureAwait(false);
+        var servers = Task.WhenAll(state.Servers.Select(one => WithProcessesAsync(deployment, state, one, longer)));
+        await Task.WhenAll(nodes, cutOff, archives, waiting, unmounted, storage, servers).ConfigureAwait(false);
         return new DeploymentState(state.Readings with
         {
             Nodes = await nodes.ConfigureAwait(false),
+            Servers = await servers.ConfigureAwait(false),
             CutOff = [.. (await cutOff.ConfigureAwait(false)).OfType<string>()],
             Archives = await archives.ConfigureAwait(false),
             Storage = await storage.ConfigureAwait(false),
             WaitForArchive = [.. (await waiting.ConfigureAwait(false)).OfType<string>()],
             Unmounted = [.. (await unmounted.ConfigureAwait(false)).SelectMany(node => node)],
         });
+    }
+
+    // A single server has no Patroni to tell that it runs at another socket than the topology's.
+    private static async Task<ServerReading> WithProcessesAsync(
+        DeploymentSession deployment, DeploymentState state, ServerReading server, Deadline deadline)
+    {
+        if (state.Topology is not { Patroni: null, Postgres.MonitorUser: null }
+            || server.Postgres is not { Unknown: null, IsStopped: true }
+            || state.Node(server.Name).Service(NodeRole.Postgres) is not { ActiveState: "active" })
+        {
+            return server;
+        }
+
+        var node = deployment.Nodes.Get(server.Name);
+        var (read, _) = await deadline.AskAsync(node.Name, "Listing processes", async stop =>
+        {
+            var paths = await deployment.SettingsOf(node, stop).PathsAsync().ConfigureAwait(false);
+            return await ServerState.ReadAsync(deployment.Postgres, node, paths.PostgresDataDirectory!, stop)
+                .ConfigureAwait(false);
+        }).ConfigureAwait(false);
+        return read?.Unknown is { } hidden ? server with { Facts = new(null, hidden) } : server;
     }
 
     private static Task<Fact<HostStorage>> ReadStorageAsync(

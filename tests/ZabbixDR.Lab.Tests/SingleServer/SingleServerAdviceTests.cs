@@ -14,10 +14,23 @@ public sealed class SingleServerAdviceTests(LabFixture fixture, ITestOutputHelpe
     public async Task The_advice_has_the_parameters_that_the_recovery_needs_or_the_step_before_it()
     {
         await AdoptServerAsync();
+        await MoveServerToOtherPortAsync();
         await LoseDataAfterTestRestoreAsync();
         await LoseMapOfCatalogWithPgBackRestStoppedAsync();
         await LoseDataAfterWalGapAsync();
         await DamageDataOnMountPointAsync();
+    }
+
+    private async Task MoveServerToOtherPortAsync()
+    {
+        await ShellAsync($"echo port = 5544 >>{Data}/postgresql.auto.conf; systemctl restart {Unit}");
+
+        var advice = Assert.Single(Run("Get-DrScenario").As<DrScenario>());
+
+        await ShellAsync($"sed -i '/^port = 5544/d' {Data}/postgresql.auto.conf; systemctl restart {Unit}");
+        Assert.Equal("Test-DrTopology", advice.Next);
+        Assert.Contains("postgres.port", advice.Note);
+        await RequireServiceAsync();
     }
 
     private async Task LoseDataAfterTestRestoreAsync()
