@@ -68,19 +68,27 @@ internal sealed class InterruptedRecovery(RunHistory history)
         DeploymentSession deployment, RunLeftovers found, CancellationToken cancellation)
     {
         // A primary that does not answer just now may have served all night, so the journal decides.
-        var isStopped = PointInTimeUndoPlan.Patronis(history).Any(one => one.Node == OldPrimary && history.IsDone(one));
-        if (history.PastReturn is not null
-            || (found.Writers.FirstOrDefault()?.Name ?? (isStopped ? null : OldPrimary)) is not { } primary
-            || Plan.Request is PointInTimeRequest { Target.Kind: RecoveryTargetKind.Latest, Timeline: null })
+        var stop = PointInTimeUndoPlan.Patronis(history).Where(one => one.Node == OldPrimary && history.IsDone(one))
+            .Select(history.Last).FirstOrDefault();
+        if (Plan.Request is PointInTimeRequest { Target.Kind: RecoveryTargetKind.Latest, Timeline: null })
         {
             return null;
+        }
+
+        var start = history.Lines.Min(line => line.At);
+        if (history.PastReturn is not null
+            || (found.Writers.FirstOrDefault()?.Name ?? (stop is null ? OldPrimary : null)) is not { } primary)
+        {
+            return stop is null ? null : new(
+                $"at the start, {Plan.Loses}; now also the {Ages.Text(stop.At - start)} until {OldPrimary} was stopped",
+                ExceedsConsent: false);
         }
 
         var (node, since) = (deployment.Nodes.Get(primary), history.Lines.Max(line => line.At));
         var reading = () => UndoneChanges.SinceAsync(node, deployment.Topology.Postgres!, since, cancellation);
         var (changes, unread) = await DrException.TryAsync(reading).ConfigureAwait(false);
         var pause = Clock.Now > since ? Clock.Now - since : TimeSpan.Zero;
-        var age = since + pause - history.Lines.Min(line => line.At);
+        var age = since + pause - start;
         var named = changes is [_, ..] ? $", during which {NameList.Of(changes, 5)}" : "";
         var isUnknown = unread is { IsUnanswered: true };
         named = isUnknown ? $", and the changes made in Zabbix since then are unknown ({unread!.Finding})" : named;

@@ -23,6 +23,7 @@ public sealed class StoppedRunSimulationTests
 
         var scenario = await user.AskAsync();
         Assert.Equal(("it was stopped by the user", null), (scenario.Cause, scenario.Decision));
+        Assert.EndsWith("until pg-a was stopped", scenario.Loses, StringComparison.Ordinal);
         Assert.Contains($"{SimulatedPatroni.Unit} is stopped and blocked", stopped.Message, StringComparison.Ordinal);
         Assert.Null(await user.TypeAsync(stopped.Message.Split($"to {choice}:")[1].Split('\n', ';')[0].Trim()));
         await user.FollowAdviceAsync();
