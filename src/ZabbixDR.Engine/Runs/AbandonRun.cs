@@ -31,9 +31,15 @@ public sealed class AbandonRun
     [
         .. _found.Blocks.Select(block => $"{block}."),
         .. _history?.StoppedCron ?? [],
+        .. NotEnabled,
         .. _found.Failures.Select(failure => failure.Node).OfType<string>().Except(_found.Locks.Select(one => one.Node))
             .Select(node => $"{node} could not be read, and may keep the lock."),
     ];
+
+    private IEnumerable<string> NotEnabled => _history is not { HasChangedAnything: true } run ? [] : NameList.ByText(
+        run.StepsLeft.OfType<NodeStep>().Where(step => step.Enables()).DistinctBy(step => step.Node).Select(step =>
+            (step.Node, "The run has not enabled the services at boot. Once they work, this names what to enable: "
+                + "Test-DrReadiness service.enabled")));
 
     private IEnumerable<DrLock> Locked => _found.Locks.Where(held => held.Run == Id);
 

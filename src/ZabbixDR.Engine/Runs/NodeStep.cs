@@ -19,6 +19,9 @@ internal abstract record NodeStep : RunStep
     /// <summary>The unit that the step stops, freezes or fences; null if there is none.</summary>
     public virtual string? Stops() => null;
 
+    /// <summary>Whether it makes services start at boot.</summary>
+    public virtual bool Enables() => false;
+
     /// <summary>Whether its node is the primary once the step is done.</summary>
     public virtual bool MakesPrimary() => false;
 

@@ -115,6 +115,7 @@ public sealed class ClusterRestorePlanTests
 
         Assert.Equal(tells, history.ToDo.Any(task => task.Contains("systemctl start cron.service")));
         Assert.Equal(tells, abandoning.Effect.Contains("systemctl start cron.service"));
+        Assert.Equal(tells, abandoning.Effect.Contains("Test-DrReadiness service.enabled"));
     }
 
     [Fact]

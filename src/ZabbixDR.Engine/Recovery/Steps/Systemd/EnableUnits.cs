@@ -25,6 +25,8 @@ internal sealed record EnableUnits : NodeStep
         Units = [.. units],
     };
 
+    public override bool Enables() => true;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var shown = await UnitProperties.ReadAsync(Seen, Units, "UnitFileState", cancellation).ConfigureAwait(false);
