@@ -63,9 +63,10 @@ internal static class LostQuorum
         };
         if (kept.Count > 0)
         {
+            var stays = off.Contains(',', StringComparison.Ordinal) ? "they stay" : "it stays";
             return scenario with
             {
-                Decision = off.Length == 0 ? null : $"Power on {off} again, or make sure that they stay off.",
+                Decision = off.Length == 0 ? null : $"Power on {off} again, or make sure that {stays} off.",
                 Next = NextCommand.RepairQuorum([.. silent, .. state.Etcd.UnknownMembers]),
             };
         }

@@ -101,8 +101,9 @@ internal sealed class RunErrors(RunHistory history)
     {
         var (last, status) = steps.Last(step => step.Status != DrStepStatus.Waiting);
         var state = IsDone(status) ? "done" : "begun";
+        var maybe = last is FenceUnit && !IsDone(status) ? "possibly " : "";
         var fenced = FenceUnit.FencedBy(steps) is { Count: > 0 } units
-            ? $"; stopped and blocked: {string.Join(", ", units)}"
+            ? $"; {maybe}stopped and blocked: {string.Join(", ", units)}"
             : "";
         var done = steps.Count(step => IsDone(step.Status));
         return $"{done} of {steps.Count} steps done, the last one {state}: {last.What}{fenced}";

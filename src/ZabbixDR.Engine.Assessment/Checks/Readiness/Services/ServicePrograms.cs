@@ -141,7 +141,8 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
 
         if (schema is null || service.Limits.Unknown is not null)
         {
-            var why = (service.DataVersion.Unknown ?? service.Limits.Unknown)?.Finding ?? "no server has its tables";
+            var why = (service.DataVersion.Unknown ?? service.Limits.Unknown)?.Finding
+                ?? "no server that answers has Zabbix's tables";
             var finding = $"the Zabbix server's version cannot be compared with the database's: {why}";
             return Verdict.Unknown(node, finding, "See Get-DrScenario.");
         }
