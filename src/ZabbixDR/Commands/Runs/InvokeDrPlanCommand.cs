@@ -9,8 +9,8 @@ namespace ZabbixDR.Commands.Runs;
 /// primary, its timeline, a version, on a cluster also etcd or the content of the snapshot), or if a step would be
 /// different, it refuses, and the error lists each difference (PlanDrifted). It also refuses a plan of another
 /// deployment (PlanOfAnotherDeployment) and one that was already run (PlanWasRun).</para>
-/// <para>A plan of an earlier version of the module runs with the steps of this version, and says so. Its facts
-/// must still be true.</para>
+/// <para>A plan of an earlier version of the module runs with the steps and defaults of this version, and says so.
+/// Its facts must still be true.</para>
 /// <para>If the topology has the approval section, it runs only a file that a second person has signed with
 /// Approve-DrPlan (ApprovalMissing, ApprovalInvalid).</para>
 /// <para>-WhatIf does the same checks, shows the plan and changes nothing. The run is the same as with the original
@@ -57,7 +57,7 @@ public sealed class InvokeDrPlanCommand : RunCmdlet
         if (plan.ModuleVersion != saved.ModuleVersion)
         {
             Say("An earlier version of the module made this plan. Its facts are still true. "
-                + "This version does the same recovery with its own steps, which -WhatIf shows.");
+                + "This version runs its command with its own steps and defaults, which -WhatIf shows.");
         }
 
         await RunPlanAsync(plan, details: null, cancellation);

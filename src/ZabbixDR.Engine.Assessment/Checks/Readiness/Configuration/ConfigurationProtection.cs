@@ -37,7 +37,7 @@ internal sealed class ConfigurationProtection : Check<ConfigurationProtection.Fa
         return facts?.Newest switch
         {
             null => [Verdict.Skipped(null, "there is no archive: see configuration.age")],
-            { IsEncrypted: true } when facts.Unencrypted > 0 => [OfOlder(facts.Unencrypted)],
+            { IsEncrypted: true } when facts.Unencrypted > 0 => [OfOlder(facts.Unencrypted, state.Topology)],
             { IsEncrypted: true } => [Verdict.Pass(null, Expected, Expected)],
             { Path: var path } =>
                 [Verdict.Warn(null, Expected, "not encrypted", $"{path} was written without the key", Remedy)],
@@ -58,15 +58,19 @@ internal sealed class ConfigurationProtection : Check<ConfigurationProtection.Fa
         return new(newest, own.Count(file => !ArchiveName.IsSealed(file.Name)));
     }
 
-    private static DrCheck OfOlder(int count)
+    private static DrCheck OfOlder(int count, DrTopology topology)
     {
+        var kept = topology.PgBackRest?.Repositories.Any(one => one.KeepsBackups) is true
+            ? " It leaves the archive that a kept backup needs. Protect that file, and accept this finding in the "
+                + "topology until you remove the backup."
+            : "";
         var older = count == 1 ? "1 older archive is" : $"{count} older archives are";
         return Verdict.Warn(
             null,
             Expected,
             $"{older} not encrypted",
             $"the newest archive is encrypted, but {older} not, and can reveal the private keys of all nodes",
-            $"Run {Remove}.");
+            $"Run {Remove}.{kept}");
     }
 
     private static DrCheck WithoutKey(LayoutAdvice advice) => Verdict.Fail(
