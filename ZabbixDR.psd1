@@ -118,7 +118,7 @@
             Tags         = @(
                 'PSEdition_Core', 'Linux', 'Zabbix', 'PostgreSQL', 'Patroni', 'pgBackRest', 'etcd', 'Backup', 'Recovery'
             )
-            ReleaseNotes = 'Initialize-DrDeployment sets up the backups with one command. Zabbix on a single PostgreSQL server is supported. Backups can be kept beyond the retention. The search for a mistake is faster, and an undo checks the disk space first. CHANGELOG.md lists all changes, and guide/upgrading.md in the manual those that scripts can notice.'
+            ReleaseNotes = 'CHANGELOG.md lists the changes of each version. In the manual, guide/upgrading.md has the steps of an upgrade.'
         }
     }
 }
