@@ -6,8 +6,10 @@ namespace ZabbixDR.Lab.Tests;
 [Trait(TestRun.GenerationTrait, "plain")]
 public sealed class DemoTests(LabFixture fixture) : IAsyncLifetime
 {
-    // The versions of the lab's packages, its etcd's initial state, and the disk of the machine that runs it.
-    private static readonly string[] s_ofTheLab = ["etcd.versions", "etcd.upgrade", "etcd.bootstrap", "node.room"];
+    // The versions of the lab's packages, its etcd's initial state, and the disk of the machine that runs it. And a
+    // lab has nobody to alert.
+    private static readonly string[] s_ofTheLab =
+        ["etcd.versions", "etcd.upgrade", "etcd.bootstrap", "node.room", "monitoring.receiver"];
 
     private TwoSiteLab Lab => fixture.Lab;
 

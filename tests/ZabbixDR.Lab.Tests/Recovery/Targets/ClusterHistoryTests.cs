@@ -22,7 +22,7 @@ public sealed class ClusterHistoryTests(LabFixture fixture) : RecoveryChain(fixt
         await ArchiveAsync();
         await MarkAsync();
         await CauseAsync("reset_wal");
-        Run("Resume-PatroniCluster");
+        await ResumeAsync();
         var reset = $"Reset-PatroniMember {_standby} -Force -Wait";
         Refuse(reset, "ReplicaHasUniqueWal");
 
@@ -57,7 +57,7 @@ public sealed class ClusterHistoryTests(LabFixture fixture) : RecoveryChain(fixt
         }
 
         await CauseAsync("revert_to_snapshot");
-        Run("Resume-PatroniCluster");
+        await ResumeAsync();
 
         Assert.Contains("older data", Findings("recovery.timeline"));
         Refuse($"Reset-PatroniMember {_standby} -Force", "ReplicaHasUniqueWal");
@@ -78,7 +78,7 @@ public sealed class ClusterHistoryTests(LabFixture fixture) : RecoveryChain(fixt
         await MarkAsync();
         await CauseAsync("revert_to_snapshot");
         await QueryAsync("SET synchronous_commit = local; INSERT INTO marks SELECT generate_series(1, 20000)");
-        Run("Resume-PatroniCluster");
+        await ResumeAsync();
 
         await ScenarioAsync("different histories");
         Refuse($"Reset-PatroniMember {_standby} -Force", "ReplicaHasUniqueWal");
@@ -125,6 +125,18 @@ public sealed class ClusterHistoryTests(LabFixture fixture) : RecoveryChain(fixt
         await QueryAsync("CREATE TABLE marks (n int)");
         Discover();
         Run($"Connect-DrDeployment {TopologyFile}; Enable-PgWalArchiving; Invoke-PgBackRestBackup Full");
+    }
+
+    // Patroni notices a start by hand only while it is paused (handle_starting_instance in ha.py).
+    private async Task ResumeAsync()
+    {
+        var state = $"(Get-PatroniMember {_primary}).State -eq 'Running'";
+        await Wait.UntilAsync(
+            "Patroni to see its server",
+            TimeSpan.FromMinutes(1),
+            _ => Task.FromResult(Run(state).As<bool>() is [true] ? null : "stopped"),
+            default);
+        Run("Resume-PatroniCluster");
     }
 
     private async Task MarkAsync()
