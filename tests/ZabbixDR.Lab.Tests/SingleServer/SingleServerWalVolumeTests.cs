@@ -101,7 +101,7 @@ public sealed class SingleServerWalVolumeTests(LabFixture fixture) : SingleServe
 
     private void Follow(string command)
     {
-        var scenario = Run("Get-DrScenario").As<DrScenario>()[0];
+        var scenario = Run("Get-DrScenario -Timeout 60s").As<DrScenario>()[0];
         Assert.True(scenario.Next?.Contains(command, StringComparison.Ordinal), $"{scenario}");
         Run(scenario.Next!);
     }
