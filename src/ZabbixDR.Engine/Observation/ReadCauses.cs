@@ -44,7 +44,7 @@ internal static class ReadCauses
     private static async Task<ServerReading> WithProcessesAsync(
         DeploymentSession deployment, DeploymentState state, ServerReading server, Deadline deadline)
     {
-        if (state.Topology is not { Patroni: null, Postgres.MonitorUser: null }
+        if (state.Topology.Layout().HasPatroni || state.Topology.Postgres?.MonitorUser is not null
             || server.Postgres is not { Unknown: null, IsStopped: true }
             || state.Node(server.Name).Service(NodeRole.Postgres) is not { ActiveState: "active" })
         {
