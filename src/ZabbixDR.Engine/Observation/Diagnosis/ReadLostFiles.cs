@@ -55,16 +55,19 @@ internal static class ReadLostFiles
         var (parts, limits) = (StateParts.ServerRoles | StateParts.Backups, deployment.Limits());
         var state = await ReadDeployment.PartsAsync(deployment, parts, limits.Usual, stop).ConfigureAwait(false);
         state = await ReadDeployment.WithLateBackupsAsync(deployment, state, stop).ConfigureAwait(false);
-        var needed = state.Servers.Where(server => server.Name == node || server == state.Primary);
-        if (needed.Select(server => server.Postgres.Unknown).OfType<DrException>().FirstOrDefault() is { } unknown)
+        using var deadline = new Deadline(limits.Longer, stop);
+        state = (await MissingFiles.AddAsync(deployment, state, deadline).ConfigureAwait(false)).Value ?? state;
+        state = await RunAsync(deployment, state, deadline).ConfigureAwait(false);
+        var own = state.Servers.First(server => server.Name == node);
+
+        // Only the primary can tell whether a backup lacks a file. The node's own answer is needed if one does.
+        var isLacking = state.Backups.Value?.Backups.Any(set => set.MissingFiles.Count > 0) is true;
+        if ((state.Primary?.Postgres.Unknown ?? (isLacking ? own.Postgres.Unknown : null)) is { } unknown)
         {
             throw unknown;
         }
 
-        using var deadline = new Deadline(limits.Longer, stop);
-        state = (await MissingFiles.AddAsync(deployment, state, deadline).ConfigureAwait(false)).Value ?? state;
-        state = await RunAsync(deployment, state, deadline).ConfigureAwait(false);
-        if (state.Servers.First(server => server.Name == node).LostFiles is [_, ..] lost)
+        if (own.LostFiles is [_, ..] lost)
         {
             throw ServerLacksData(node, lost, isPrimary: node == state.Primary?.Name);
         }
